@@ -3,6 +3,7 @@ import inspect
 import math
 import sys
 import threading
+from asyncio import wait as wait_untracked
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from typing import Any, TypeVar
@@ -11,7 +12,7 @@ from ._base import BaseClient, check_no_generator
 from ._cancellation import Cancellation
 from ._core import is_alone
 from ._errors import CancelledError, LockBusyError
-from ._jobs import JobScope
+from ._jobs import JobScope, enter_scope
 from ._lock import AsyncLock, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
@@ -44,11 +45,11 @@ class AsyncClient(BaseClient):
 
     def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock]:
         """See `Client.lock`. Use it with `async with` or `await`."""
-        return Pending(self._hold(self._lock(name, ttl, lock_delay), JobScope()))
+        return Pending(self._hold(self._lock(name, ttl, lock_delay), enter_scope()))
 
     def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock | None]:
         """See `Client.try_lock`. The body of `async with` also runs if the result is None."""
-        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait), JobScope()))
+        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait), enter_scope()))
 
     async def run_as_leader(
         self, name: str, work: Callable[[AsyncLock], Awaitable[object]], *, value: str | None = None, ttl: float | None = None,
@@ -58,7 +59,7 @@ class AsyncClient(BaseClient):
         with suppress(CancelledError):
             candidacy = self._create_candidacy(name, work, value, ttl, priority, registration)
             while not candidacy.is_over:
-                async with await self._hold(self._core.hold(candidacy.win), JobScope()) as leadership:
+                async with await self._hold(self._core.hold(candidacy.win), enter_scope()) as leadership:
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
                             task = await _run(work, leadership, leadership._position.stopped)
@@ -75,7 +76,7 @@ class AsyncClient(BaseClient):
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
         """See `Client.campaign`."""
-        return Pending(self._hold(self._campaign(name, value, ttl, priority), JobScope()))
+        return Pending(self._hold(self._campaign(name, value, ttl, priority), enter_scope()))
 
     async def leader(self, name: str) -> Holder | None:
         """See `Client.leader`."""
@@ -157,7 +158,7 @@ async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signa
             # AnyIO would repeat its cancellation in every turn of the loop.
             with anyio.CancelScope(shield=True) if interruption and anyio else nullcontext():
                 was_lost = not (lock.remaining or lock._position.leaving)
-                await asyncio.wait([task], timeout=_CHECK_SECONDS)
+                await wait_untracked([task], timeout=_CHECK_SECONDS)
             if was_lost:
                 # Work can swallow a cancellation, as wait_for does before Python 3.12.
                 task.cancel()

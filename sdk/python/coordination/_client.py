@@ -10,7 +10,7 @@ from ._cancellation import Cancellation
 from ._core import is_alone
 from ._errors import CancelledError, LockBusyError
 from ._greenlets import is_in_hub
-from ._jobs import JobScope
+from ._jobs import JobScope, enter_scope
 from ._lock import Lock, is_on_event_loop, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
@@ -47,7 +47,7 @@ class Client(BaseClient):
 
     def lock_async(self, name: str, *, ttl: float | None = None) -> Pending[Lock]:
         """Like `lock`, for asyncio. `AsyncClient` has all methods in this form."""
-        return Pending(self._wrap_async(self._lock(name, ttl, 0), JobScope()))
+        return Pending(self._wrap_async(self._lock(name, ttl, 0), enter_scope()))
 
     def try_lock(
         self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
@@ -92,7 +92,7 @@ class Client(BaseClient):
 
     def campaign_async(self, name: str, value: str, *, ttl: float | None = None) -> Pending[Lock]:
         """Like `campaign`, for asyncio."""
-        return Pending(self._wrap_async(self._campaign(name, value, ttl, 0), JobScope()))
+        return Pending(self._wrap_async(self._campaign(name, value, ttl, 0), enter_scope()))
 
     def leader(self, name: str, *, cancel: Cancellation | None = None) -> Holder | None:
         """Returns the leader of an election, or None."""
@@ -153,7 +153,7 @@ class Client(BaseClient):
 
     def _wrap(self, position: Position | None, scope: JobScope | None = None) -> Lock:
         assert position is not None
-        return Lock(self._core.loop, position, scope or JobScope())
+        return Lock(self._core.loop, position, scope or enter_scope())
 
     async def _wrap_async(self, call: Call[Position | None], scope: JobScope) -> Lock:
         return self._wrap(await wait_in(scope, call), scope)

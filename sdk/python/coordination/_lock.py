@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
-from ._jobs import JobScope
+from ._jobs import JobScope, enter_scope
 from ._recipes.position import Position
 from ._tasks import settle
 from ._thread import Call, Loop, post, start
@@ -57,7 +57,7 @@ class BaseLock:
 
     def _enter(self) -> None:
         self._position.is_scoped = True
-        self._scope.enter()
+        enter_scope(self._scope)
 
     def _has_failed(self) -> bool:
         return sys.exc_info()[1] not in (None, self._earlier_error)
@@ -69,7 +69,7 @@ class BaseLock:
         is_interrupted = self._has_failed() or self._position.stopped.is_cancelled
         if not self._scope.drain(is_interrupted, lambda: self._loop.post(self._position.leave)):
             return False
-        log.warning("%s stays held until the jobs of its interrupted work have ended.", self.key)
+        log.warning("The work under %s has unfinished tasks or pool jobs. The release waits for them.", self.key)
         self._position.is_scoped, self._position.owner = True, None
         self._position.stopped.cancel()
         self._stop()

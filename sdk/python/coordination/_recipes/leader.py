@@ -53,7 +53,7 @@ class Candidacy:
     priority: int
     instance: KeptInstance | None
     is_work_done: bool = False
-    _has_led: bool = False
+    _last: Position | None = None
     _has_failed: bool = False
 
     @property
@@ -67,19 +67,22 @@ class Candidacy:
 
     async def win(self) -> Position:
         """Campaigns through outages. Fails only for a refusal before the first leadership, or when the instance is closed."""
+        if last := self._last:
+            # After a loss, the jobs of the last work can still run.
+            await last.changed.until(lambda: last and last.leaving)
         has_warned = False
         while True:
             await asyncio.sleep(_RETRY_SECONDS if self._has_failed else 0)
             self._has_failed = False
             try:
                 if position := await self._campaign():
-                    self._has_led = position.is_scoped = True
+                    self._last, position.is_scoped = position, True
                     spawn(self._supervise(position))
                     return position
             except CoordinationError as error:
                 if isinstance(error, CancelledError):
                     raise
-                if not self._has_led and has_status(error, 400, 401, 403):
+                if not last and has_status(error, 400, 401, 403):
                     # The exception of a background task appears only when the task is awaited.
                     log.error("Cannot take part in the election %s: %s", self.name, error)
                     raise

@@ -10,7 +10,8 @@ import signal
 import sys
 import threading
 import urllib.request
-from concurrent.futures import ThreadPoolExecutor, TimeoutError as PoolTimeout
+from asyncio import shield
+from concurrent.futures import ThreadPoolExecutor, TimeoutError as PoolTimeout, wait
 from contextlib import suppress
 from unittest import TestCase, mock
 
@@ -242,27 +243,46 @@ async def case_threads():
 
 
 async def case_shielded():
-    async def pay(started):
-        started.set()
-        return await own.try_lock(name, wait=0.5)
+    def block():
+        attempts.append(other.try_lock(name, wait=0.4))
 
-    async def work(started):
-        payments.append(asyncio.create_task(pay(started)))
-        await asyncio.shield(payments[-1])
+    async def pay():
+        attempts.append(await own.try_lock(name, wait=0.4))
 
-    payments = []
+    async def clean_up():
+        try:
+            await asyncio.Future()
+        finally:
+            await pay()
+
+    attempts, loop, endless = [], asyncio.get_running_loop(), asyncio.create_task(asyncio.Event().wait())
     async with AsyncClient(endpoints) as own:
-        task = asyncio.create_task(own.with_lock(name, lambda _: work(started)))
-        await (started := asyncio.Event()).wait()
-        task.cancel()
-        assert await payments.pop() is None
-        async with own.lock(name):
-            for shielded in work(started), asyncio.shield(asyncio.Future()):
+        for work in (
+            lambda: shield(pay()), lambda: asyncio.shield(asyncio.gather(pay())), lambda: shield(loop.run_in_executor(None, block)),
+            lambda: asyncio.gather(asyncio.Future(), clean_up()), lambda: asyncio.wait([asyncio.create_task(pay()), endless]),
+            lambda: asyncio.sleep(0, wait([ThreadPoolExecutor().submit(block)], 0)),
+        ):
+            async with own.lock(name):
+                background = asyncio.create_task(asyncio.Event().wait())
                 with suppress(asyncio.TimeoutError):
-                    await asyncio.wait_for(shielded, 0.01)
-        assert await payments.pop() is None
-        async with own.try_lock(name, wait=30) as lock:
-            assert lock
+                    await asyncio.wait_for(work(), 0.05)
+            async with own.lock(name):
+                assert attempts.pop() is None and background.cancel()
+
+
+async def case_batch():
+    def batch(leadership):
+        steps.append("start")
+        if len(steps) == 1:
+            remove(leadership)
+            assert not second.wait(2)
+        second.set()
+        steps.append("end")
+
+    steps, second = [], threading.Event()
+    async with AsyncClient(endpoints) as own:
+        await own.run_as_leader(name, lambda leadership: asyncio.to_thread(batch, leadership))
+    assert steps == ["start", "end"] * 2
 
 
 async def case_asyncio():

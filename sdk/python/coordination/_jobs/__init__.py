@@ -1,0 +1,14 @@
+"""Finds the tasks and pool jobs of a lock's work that outlive it. A timeout or a cancellation ends only the wait for them."""
+
+from . import pools, tasks
+from .scope import JobScope
+
+__all__ = ["JobScope", "enter_scope"]
+
+
+def enter_scope(scope: JobScope | None = None) -> JobScope:
+    """Adds the calling thread or task to the work of a scope, or of a new one."""
+    pools.install()
+    tasks.install()
+    (scope := scope or JobScope()).enter()
+    return scope
