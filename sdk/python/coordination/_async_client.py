@@ -1,15 +1,12 @@
 import asyncio
-import inspect
 import math
-import sys
 import threading
-from asyncio import wait as wait_untracked
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import nullcontext, suppress
-from typing import Any, TypeVar
+from contextlib import suppress
+from typing import TypeVar
 
-from ._base import BaseClient, check_no_generator
-from ._cancellation import Cancellation
+from ._async_work import run_work
+from ._base import BaseClient
 from ._core import is_alone
 from ._errors import CancelledError, LockBusyError
 from ._jobs import JobScope, enter_scope
@@ -22,8 +19,6 @@ from ._registration import AsyncRegistration
 from ._thread import Call
 
 T = TypeVar("T")
-
-_CHECK_SECONDS = 0.5
 
 
 class AsyncClient(BaseClient):
@@ -38,7 +33,7 @@ class AsyncClient(BaseClient):
             if not lock:
                 raise LockBusyError(f"{name} is still held after {wait} s")
             lock._check_can_start()
-            task = await _run(work, lock, lock._position.lost)
+            task = await run_work(work, lock, lock._position.lost)
             if task.cancelled() or not task.exception():
                 lock._check_held()
             return task.result()
@@ -62,7 +57,7 @@ class AsyncClient(BaseClient):
                 async with await self._hold(self._core.hold(candidacy.win), enter_scope()) as leadership:
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
-                            task = await _run(work, leadership, leadership._position.stopped)
+                            task = await run_work(work, leadership, leadership._position.stopped, candidacy.context.settings.stop_timeout)
                             if task.cancelled():
                                 raise CancelledError("the work has awaited a cancelled task")
                             task.result()
@@ -132,42 +127,3 @@ class AsyncClient(BaseClient):
         lock = await self._try_hold(call, scope)
         assert lock is not None
         return lock
-
-
-async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signal: Cancellation) -> "asyncio.Future[T]":
-    """Cancels work at a signal or with the caller, and waits for its end. While the lock is held, its cleanup is not interrupted."""
-    started: Any = work(lock)
-    check_no_generator(started)
-
-    # When asyncio.run ends, it cancels every task, including the work. This task reveals that.
-    shutdown: asyncio.Future[None] = asyncio.Future()
-    sentinel = asyncio.create_task(asyncio.wait_for(shutdown, None))
-
-    # A plain function has already done its work, which must not count as a failure.
-    task: asyncio.Future[T] = asyncio.ensure_future(started if inspect.isawaitable(started) else asyncio.sleep(0, started))
-    is_cancelled, interruption = False, None
-    anyio: Any = sys.modules.get("anyio")
-
-    def cancel() -> None:
-        nonlocal is_cancelled
-        is_cancelled = is_cancelled or shutdown.cancelled() or task.cancel()
-
-    unsubscribe = lock._subscribe(signal, cancel)
-    while not task.done():
-        try:
-            # AnyIO would repeat its cancellation in every turn of the loop.
-            with anyio.CancelScope(shield=True) if interruption and anyio else nullcontext():
-                was_lost = not (lock.remaining or lock._position.leaving)
-                await wait_untracked([task], timeout=_CHECK_SECONDS)
-            if was_lost:
-                # Work can swallow a cancellation, as wait_for does before Python 3.12.
-                task.cancel()
-        except asyncio.CancelledError as error:
-            interruption = error
-            lock._stop()
-            cancel()
-    unsubscribe()
-    sentinel.cancel()
-    if interruption:
-        raise interruption
-    return task

@@ -4,8 +4,9 @@ import functools
 import importlib
 import sys
 import weakref
+from asyncio import run_coroutine_threadsafe
 from collections.abc import Callable, Iterable
-from concurrent.futures import ALL_COMPLETED, FIRST_COMPLETED, Future, ProcessPoolExecutor, ThreadPoolExecutor, wait
+from concurrent.futures import ALL_COMPLETED, FIRST_COMPLETED, Future, ProcessPoolExecutor, ThreadPoolExecutor, as_completed, wait
 from typing import Any
 
 from .scope import JobScope, awaited, find_scopes, running
@@ -24,11 +25,17 @@ def install() -> None:
 def _wrap_wait() -> None:
     def wait_tracked(fs: Iterable["Future[Any]"], timeout: float | None = None, return_when: str = ALL_COMPLETED) -> object:
         result = wait(fs, timeout, return_when)
-        if return_when != FIRST_COMPLETED:
+        if return_when != FIRST_COMPLETED or not result.done:
             awaited.update(result.not_done)
         return result
 
+    def iterate_tracked(fs: Iterable["Future[Any]"], timeout: float | None = None) -> object:
+        awaited.update(jobs := list(fs))
+        return as_completed(jobs, timeout)
+
     wrap_everywhere(wait, wait_tracked)
+    wrap_everywhere(as_completed, iterate_tracked)
+    wrap_everywhere(run_coroutine_threadsafe, lambda coro, loop: _track(run_coroutine_threadsafe(coro, loop), find_scopes()))
 
 
 def _track(job: "Future[Any]", scopes: set[JobScope]) -> "Future[Any]":

@@ -1,8 +1,8 @@
 import asyncio
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from typing import Any, Literal, Union
 from weakref import WeakKeyDictionary, WeakSet
@@ -29,6 +29,10 @@ class JobScope:
 
     def __init__(self) -> None:
         self.state: Literal["waiting", "working", "draining", "ended"] = "waiting"
+        #: The package of a function that the client runs and can cancel. Empty for a block.
+        self.package = ""
+        #: The tasks that this function has started, without those of libraries.
+        self.tasks: WeakSet[Job] = WeakSet()
         self._jobs: set[Job] = set()
         self._on_drained: Callable[[], object] = lambda: None
 
@@ -40,6 +44,15 @@ class JobScope:
         if job not in self._jobs:
             self._jobs.add(job)
             job.add_done_callback(self._remove)
+
+    def keep(self, job: Job) -> None:
+        """Adds a job that keeps the lock, even if the work ends normally."""
+        if not job.done():
+            awaited.add(job)
+            self.add(job)
+
+    def find_tasks(self) -> list["asyncio.Future[Any]"]:
+        return [job for job in {*self.tasks, *self._jobs.copy()} if isinstance(job, asyncio.Future) and not job.done()]
 
     def drain(self, is_interrupted: bool, on_drained: Callable[[], object]) -> bool:
         """Returns True if jobs still run, and then calls back after the last. Work that ends normally can leave jobs in the background."""
@@ -55,6 +68,17 @@ class JobScope:
         if self.state == "draining" and not self._jobs:
             self.state = "ended"
             self._on_drained()
+
+
+@contextmanager
+def background() -> Iterator[None]:
+    """The tasks and pool jobs that start in this block belong to no lock. They delay no release, and the client never cancels them."""
+    token, inherited, running.scopes = _scopes.set(()), getattr(running, "scopes", ()), ()
+    try:
+        yield
+    finally:
+        _scopes.reset(token)
+        running.scopes = inherited
 
 
 def find_scopes() -> set[JobScope]:

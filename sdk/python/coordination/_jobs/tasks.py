@@ -1,18 +1,16 @@
-"""Tracks the tasks that work starts and waits for. `shield`, `gather` and `wait` can end before them.
-
-Other tasks keep no lock, because libraries start endless ones on first use.
-"""
+"""Tracks the tasks that work starts, and those that it waits for. A join such as `gather` can end before its tasks."""
 
 import asyncio
 import functools
-from asyncio import gather, shield, wait
+import sys
+from asyncio import as_completed, gather, shield, wait
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
 from weakref import WeakKeyDictionary
 
 from .scope import Job, awaited, find_scopes, origins, running
-from .wrapping import wrap_everywhere
+from .wrapping import PACKAGE, wrap_everywhere
 
 # For each future of run_in_executor, a weak reference to the pool's job.
 _pool_jobs: "WeakKeyDictionary[Job, Callable[[], Job | None]]" = WeakKeyDictionary()
@@ -28,6 +26,7 @@ def _wrap_functions() -> None:
     wrap_everywhere(shield, lambda arg: _join(shield, arg))
     wrap_everywhere(gather, lambda *args, **options: _join(gather, *args, **options))
     wrap_everywhere(wait, _wait)
+    wrap_everywhere(as_completed, _iterate)
 
 
 def _observe_loop() -> bool:
@@ -46,7 +45,20 @@ def _start(create: Callable[..., Job], /, *args: object, **options: object) -> J
     task = create(*args, **options)
     if scopes := find_scopes():
         origins[task] = scopes
+        for scope in scopes:
+            if scope.package and _find_library() in (None, scope.package):
+                scope.tasks.add(task)
     return task
+
+
+def _find_library() -> str | None:
+    """Returns the installed package that starts a task. Libraries start endless tasks on first use, which are not a lock's work."""
+    frame = sys._getframe()
+    while frame.f_back and frame.f_globals.get("__name__", "").startswith(("asyncio.", PACKAGE)):
+        if frame.f_globals["__name__"] in ("asyncio.events", "asyncio.runners"):
+            return "asyncio"
+        frame = frame.f_back
+    return str(frame.f_globals.get("__name__")).partition(".")[0] if "-packages" in frame.f_code.co_filename else None
 
 
 def _submit(run: Callable[..., Job], /, *args: object, **options: object) -> Job:
@@ -76,16 +88,20 @@ async def _wait(fs: Any, *, timeout: float | None = None, return_when: str = asy
     except asyncio.CancelledError:
         _keep(children)
         raise
-    if return_when != asyncio.FIRST_COMPLETED:
+    if return_when != asyncio.FIRST_COMPLETED or not done:
         _keep(pending)
     return done, pending
+
+
+def _iterate(fs: Any, *, timeout: float | None = None) -> object:
+    if find_scopes() and _observe_loop() and not asyncio.isfuture(fs):
+        _keep(fs := [asyncio.ensure_future(one) for one in set(fs)])
+    return as_completed(fs, timeout=timeout)
 
 
 def _keep(children: Iterable[Job]) -> None:
     for child in children:
         if child in _pool_jobs and (job := _pool_jobs[child]()):
             awaited.add(job)
-        elif child in origins and not child.done():
-            awaited.add(child)
-            for scope in origins[child]:
-                scope.add(child)
+        for scope in origins.get(child, ()):
+            scope.keep(child)

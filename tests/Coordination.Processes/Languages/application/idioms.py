@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor, TimeoutError as PoolTimeout, 
 from contextlib import suppress
 from unittest import TestCase, mock
 
-from coordination import AsyncClient, Client, LockBusyError, LockLostError, RefusedError
+from coordination import AsyncClient, Client, LockBusyError, LockLostError, RefusedError, background
 
 name, endpoints = f"python-{sys.argv[1]}", sys.argv[2]
 client, other = Client(endpoints, stop_timeout=0.2), Client(endpoints)
@@ -221,8 +221,8 @@ async def case_threads():
     except KeyError:
         with client.lock(name):
             assert attempts.pop() is None
-            background = pool.submit(take_token, name)
-    assert background.result()
+            later = pool.submit(take_token, name)
+    assert later.result()
 
     async with AsyncClient(endpoints) as own:
         for work in (
@@ -260,14 +260,38 @@ async def case_shielded():
         for work in (
             lambda: shield(pay()), lambda: asyncio.shield(asyncio.gather(pay())), lambda: shield(loop.run_in_executor(None, block)),
             lambda: asyncio.gather(asyncio.Future(), clean_up()), lambda: asyncio.wait([asyncio.create_task(pay()), endless]),
-            lambda: asyncio.sleep(0, wait([ThreadPoolExecutor().submit(block)], 0)),
+            lambda: asyncio.sleep(0, wait([ThreadPoolExecutor().submit(block)], 0)), lambda: next(asyncio.as_completed([pay()])),
+            lambda: asyncio.wait([asyncio.create_task(pay())], timeout=0, return_when=asyncio.FIRST_COMPLETED),
         ):
             async with own.lock(name):
-                background = asyncio.create_task(asyncio.Event().wait())
+                unjoined = asyncio.create_task(asyncio.Event().wait())
                 with suppress(asyncio.TimeoutError):
                     await asyncio.wait_for(work(), 0.05)
             async with own.lock(name):
-                assert attempts.pop() is None and background.cancel()
+                assert attempts.pop() is None and unjoined.cancel()
+
+
+async def case_leftovers():
+    library = {"__name__": "driver", "asyncio": asyncio}
+    exec(compile("def connect(): return asyncio.create_task(asyncio.Event().wait())", "site-packages/driver.py", "exec"), library)
+
+    async def lead(leadership):
+        ended.append(all(task.done() for task in tasks) and all(process.returncode for process in processes))
+        if len(ended) < 3:
+            with background():
+                detached.append(asyncio.create_task(asyncio.Event().wait()))
+            detached.append(library["connect"]())
+            tasks.extend(asyncio.create_task(asyncio.Event().wait()) for _ in range(2))
+            processes.append(await asyncio.create_subprocess_exec("sleep", "100"))
+            if len(ended) == 1:
+                raise KeyError
+            remove(leadership)
+            await tasks[-1]
+
+    ended, tasks, processes, detached = [], [], [], []
+    async with AsyncClient(endpoints, stop_timeout=0.2) as own:
+        await own.run_as_leader(name, lead)
+    assert ended == [True] * 3 and all(task.cancel() for task in detached)
 
 
 async def case_batch():
