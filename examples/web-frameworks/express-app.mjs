@@ -1,4 +1,4 @@
-// A service with a registration, a lock, a leader and discovery. Run it with: PORT=8081 node express-app.mjs
+// A service with a registration, a lock, a leader and discovery. Run it with: PORT=9091 node express-app.mjs
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "coordination-client";
@@ -13,12 +13,12 @@ app.post("/pay/:order", async (request, response) => {
 
 app.get("/peer", async (_, response) => response.json({ port: (await client.discover("payments")).pick().port }));
 
-const server = app.listen(Number(process.env.PORT ?? 8081), "127.0.0.1");
+const server = app.listen(Number(process.env.PORT ?? 9091), "127.0.0.1");
 await once(server, "listening");
 const registration = await client.register("payments", { address: "127.0.0.1", port: server.address().port });
 
-// The server keeps serving while the client drains.
-process.once("SIGTERM", () => client.close().then(() => server.close()));
+// The server serves during the drain, and its last requests still need their locks.
+process.once("SIGTERM", () => registration.close().then(() => server.close(() => client.close())));
 
 await client.runAsLeader("payments", async ({ signal }) => {
   for (;;) {

@@ -1,4 +1,4 @@
-"""A service with a registration, a lock, a leader and discovery. Run it with: PORT=8082 python3 fastapi_app.py"""
+"""A service with a registration, a lock, a leader and discovery. Run it with: PORT=9092 python3 fastapi_app.py"""
 
 import asyncio
 import os
@@ -7,7 +7,7 @@ import uvicorn
 from coordination import AsyncClient, AsyncLock
 from fastapi import FastAPI
 
-PORT = int(os.environ.get("PORT", 8082))
+PORT = int(os.environ.get("PORT", 9092))
 client = AsyncClient(os.environ.get("COORDINATION_ENDPOINTS", "http://127.0.0.1:2379"))
 app = FastAPI()
 

@@ -1,4 +1,4 @@
-"""A WSGI service and its configuration. Run it with: PORT=8083 gunicorn -c python:gunicorn_app gunicorn_app:app
+"""A WSGI service and its configuration. Run it with: PORT=9093 gunicorn -c python:gunicorn_app gunicorn_app:app
 
 The master registers and leads. Each forked worker gets its own session from the same client.
 """
@@ -10,7 +10,7 @@ import threading
 
 from coordination import Client
 
-PORT = int(os.environ.get("PORT", 8083))
+PORT = int(os.environ.get("PORT", 9093))
 bind, workers, preload_app = f"127.0.0.1:{PORT}", 2, True
 client = Client(os.environ.get("COORDINATION_ENDPOINTS", "http://127.0.0.1:2379"))
 
