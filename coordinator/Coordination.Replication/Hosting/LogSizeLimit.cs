@@ -20,17 +20,24 @@ internal sealed class LogSizeLimit(GroupCommitter committer, DiskSpace disk, boo
 
     private long _trimmedAt = time.GetTimestamp();
     private long _checkedAt = time.GetTimestamp();
+    private int _checkedSegments;
     private Task _submitted = Task.CompletedTask;
 
     public void OnTick(HostedPartitions hosted)
     {
-        if (hosted.All.Count < 2 || !_submitted.IsCompleted || time.GetElapsedTime(_checkedAt) < Interval)
+        if (hosted.All.Count < 2 || !_submitted.IsCompleted)
         {
             return;
         }
 
-        _checkedAt = time.GetTimestamp();
+        // A release takes up to three rounds. Each new segment starts one, so that fast writes cannot fill the disk in that time.
         var log = committer.GetStatus();
+        if (log.Segments <= _checkedSegments && time.GetElapsedTime(_checkedAt) < Interval)
+        {
+            return;
+        }
+
+        (_checkedAt, _checkedSegments) = (time.GetTimestamp(), log.Segments);
         if (log.Segments > 1 && log.SegmentBytes > Math.Min(LogBytesMax, disk.UsableBytes))
         {
             _submitted = ReleaseAsync(hosted, static loop => loop.ReleaseLog());
