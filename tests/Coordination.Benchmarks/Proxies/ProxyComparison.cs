@@ -13,6 +13,9 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
 {
     private const int Changes = 20;
 
+    /// <summary>Leaves nginx room for a connection from each proxy to each instance. Otherwise it closes them under load.</summary>
+    private const int InstancesPerServer = 1_000;
+
     private const int WarmUpsMax = 30;
 
     /// <summary>A .NET program is warm when it compiles fewer methods than this in one round.</summary>
@@ -24,12 +27,28 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
     public async Task RunAsync(CancellationToken cancellation)
     {
         var services = PlaceServices();
-        await using var instances = workload.IsGrpc
-            ? DiscoveryProxy.StartCoordinator(programs.Coordinator)
-            : Nginx.StartInstances(programs.Nginx, services.SelectMany(static service => service.Instances));
-        await instances.UntilAnsweredAsync("/readyz", cancellation);
-        services = workload.IsGrpc ? [services[0] with { Instances = [IPEndPoint.Parse(instances.Url.Authority)] }] : services;
+        List<Contender> servers = [];
+        try
+        {
+            foreach (var instances in services.SelectMany(static service => service.Instances).Chunk(InstancesPerServer))
+            {
+                servers.Add(workload.IsGrpc
+                    ? DiscoveryProxy.StartCoordinator(programs.Coordinator)
+                    : Nginx.StartInstances(programs.Nginx, instances));
+                await servers[^1].UntilAnsweredAsync("/readyz", cancellation);
+            }
 
+            services = workload.IsGrpc ? [services[0] with { Instances = [IPEndPoint.Parse(servers[0].Url.Authority)] }] : services;
+            await CompareAsync(services, cancellation);
+        }
+        finally
+        {
+            await Task.WhenAll(servers.Select(static server => server.DisposeAsync().AsTask()));
+        }
+    }
+
+    private async Task CompareAsync(ProxiedService[] services, CancellationToken cancellation)
+    {
         using var authority = new TestCertificateAuthority();
         var certificate = workload.HasTls ? authority.IssueServer() : null;
         ProxyPort Port() => new(certificate, workload.IsGrpc);

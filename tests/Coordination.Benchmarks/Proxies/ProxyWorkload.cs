@@ -14,7 +14,7 @@ internal sealed record ProxyWorkload(string Key, string Name, int Services, int 
         new("http", "64 clients, 12 bytes", 1, 4, 64, "/"),
         new("single", "one client, 12 bytes", 1, 4, 1, "/"),
         new("large", "64 clients, 64 KiB", 1, 4, 64, "/large"),
-        new("services", "1,000 services with 10 instances each, 64 clients, 12 bytes", 1_000, 10, 64, "/"),
+        new("services", "1,000 services with 5 instances each, 64 clients, 12 bytes", 1_000, 5, 64, "/"),
         new("tls", "TLS, 64 clients, 12 bytes", 1, 4, 64, "/") { HasTls = true },
         new("handshakes", "TLS with a new connection for each request, 64 clients, 12 bytes", 1, 4, 64, "/")
         {
