@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Net;
 using Coordination.Server;
 using Coordination.Server.Elastic;
@@ -101,8 +100,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         _membershipPrefix = _services.GetRequiredService<IOptions<CoordinationClusteringOptions>>().Value.Prefix;
         if (_elastic is null)
         {
-            var meters = _services.GetRequiredService<IMeterFactory>();
-            var node = await FixedMember.StartAsync(_nodeOptions, _loggers, meters, cancellationToken).ConfigureAwait(false);
+            var node = await FixedMember.StartAsync(_nodeOptions, _loggers, cancellationToken).ConfigureAwait(false);
             Attach(node);
             _ = StopOnFailureAsync(node.Failed);
         }

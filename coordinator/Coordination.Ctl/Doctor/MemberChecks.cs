@@ -47,7 +47,8 @@ internal static class MemberChecks
     private static Finding AllDown(Examination cluster) => Finding.Critical(
         Problem.CoordinatorsAreDown, "",
         $"No member responds: {string.Join("; ", cluster.Members.Select(static member => $"{member.Name} ({member.Failure})"))}.",
-        "Check --endpoints and the TLS flags, and start the members. If they do not start, examine their data directories:") with
+        "Check --endpoints and the TLS flags, and start the members. If all members from --init and --join have new addresses, list these "
+        + "in their --peer-seeds, and in --endpoints. If they do not start, examine their data directories:") with
     {
         Commands = ["coordctl doctor DATA-DIR..."],
         Page = LostMajority,
@@ -91,8 +92,8 @@ internal static class MemberChecks
 
     private static Finding JoinedMemberIsDown(ObservedServer server) => Finding.Warning(
         Problem.MemberIsDown, server.Name, $"{server.Name} is down: {server.Failure}. The other members continue.",
-        "Start it; its log says why it ended. If its data are lost or damaged, start it with an empty data directory, and give --join a "
-        + "new token:") with
+        "Start it; its log says why it ended. If its machine has a new address, give that in --address, and keep its --data-dir. If its "
+        + "data are lost or damaged, start it with an empty data directory, and give --join a new token:") with
     {
         Commands = ["coordctl token create"],
         Page = "operations/built-in-ca.md",
@@ -100,8 +101,9 @@ internal static class MemberChecks
 
     private static Finding MemberIsDown(ObservedServer server, Member member) => Finding.Warning(
         Problem.MemberIsDown, server.Name, $"{server.Name} is down: {server.Failure}. The other members continue.",
-        "Start it; its log says why it ended. If its data are lost or damaged, replace it with these commands. Then start it with an "
-        + "empty data directory, and the settings that the second command prints:") with
+        $"Start it; its log says why it ended. If it has a new address, run 'coordctl member update {server.Id} --peer-urls=URL'. If its "
+        + "data are lost or damaged, replace it with these commands. Then start it with an empty data directory, and the settings that "
+        + "the second command prints:") with
     {
         Commands =
         [

@@ -29,18 +29,18 @@ internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers memb
     }
 
     /// <summary>
-    /// Records the peer URL at which a member runs. Another member that is recorded there has moved, too. It gets the former URLs of this
+    /// Records the peer URLs at which a member runs. Another member that is recorded there has moved, too. It gets the former URLs of this
     /// one until its own are known, so URLs stay unique even if two members have exchanged them.
     /// </summary>
     /// <exception cref="RefusedException">The member does not exist, it was not written, or that is unknown.</exception>
-    public Task MoveAsync(ulong member, string url) => ChangeAsync((known, current) =>
+    public Task MoveAsync(ulong member, params string[] urls) => ChangeAsync((known, current) =>
     {
         var moved = MemberRules.Get(current, member);
         return
         [
-            MemberRows.Write(known, moved with { PeerUrls = [url] }),
+            MemberRows.Write(known, moved with { PeerUrls = urls }),
             .. from other in current
-               where other.Id != member && other.PeerUrls.Contains(url)
+               where other.Id != member && other.PeerUrls.Intersect(urls).Any()
                select MemberRows.Write(known, other with { PeerUrls = moved.PeerUrls }),
         ];
     });

@@ -5,6 +5,7 @@ using Coordination.Api.Json;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication.Network;
+using Coordination.Server.Elastic;
 using Coordination.Server.Http;
 using Coordination.Server.Incarnations;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
@@ -33,11 +34,18 @@ internal static class MemberEndpoints
 
     public static void Map(
         IEndpointRouteBuilder endpoints, ClusterMembers members, Participants participants, WitnessAdmission witnesses,
-        LocalIncarnation incarnation)
+        LocalIncarnation incarnation, MemberLocator? locator)
     {
         endpoints.MapPut(Path + "/{id}/witness", context => AdmitAsync(context, members, witnesses));
         endpoints.MapGet("/version", context => HttpEndpoints.AnswerVersionAsync(context, members));
-        endpoints.MapGet(Path, context => AnswerAsync(context, members, participants, incarnation));
+
+        // Escaped, because a header cannot contain an international host name.
+        var self = locator is null ? null : Uri.EscapeDataString(new MemberLocation(members.SelfId, locator.Address).ToText());
+        endpoints.MapGet(Path, context =>
+        {
+            context.Response.Headers[MemberLocation.Header] = self;
+            return AnswerAsync(context, members, participants, incarnation);
+        });
     }
 
     /// <summary>Answers when the member can start as a witness. A refusal that a retry does not change has the status 409.</summary>

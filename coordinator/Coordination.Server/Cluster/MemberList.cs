@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Members;
+using Coordination.Server.Elastic;
 using Coordination.Server.Incarnations;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
@@ -15,6 +16,9 @@ internal sealed record MemberList(ulong ClusterId, IReadOnlyList<ClusterMember> 
 
     /// <summary>Gets the incarnation of the responding member, which a response without a list can have too; null for none.</summary>
     public IncarnationReport? Report { get; init; }
+
+    /// <summary>Gets the responding member, which a response without a list can have too; null if it does not identify itself.</summary>
+    public MemberLocation? Responder { get; init; }
 
     /// <summary>Gets the vote of a responding member that is empty and waits for the other initial members; otherwise null.</summary>
     public BootstrapVote? Vote { get; init; }

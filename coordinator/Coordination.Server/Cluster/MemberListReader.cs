@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Directories;
+using Coordination.Server.Elastic;
 using Coordination.Server.Incarnations;
 using Coordination.Server.Tls;
 using Coordination.Transport.Links;
@@ -61,6 +62,9 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             var report = answer.Headers.TryGetValues(IncarnationReport.Header, out var texts)
                 ? IncarnationReport.Parse(texts.First())
                 : null;
+            var responder = answer.Headers.TryGetValues(MemberLocation.Header, out var own)
+                ? MemberLocation.Parse(Uri.UnescapeDataString(own.First()))
+                : null;
             if (!answer.IsSuccessStatusCode
                 || !answer.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
                 || !ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var cluster))
@@ -68,6 +72,7 @@ internal sealed class MemberListReader(OutgoingTls? tls)
                 return new MemberList(0, [], $"what answers at {url} is not a member of a cluster, or has not started yet")
                 {
                     Report = report,
+                    Responder = responder,
                 };
             }
 
@@ -75,6 +80,7 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)])
             {
                 Report = report,
+                Responder = responder,
                 Vote = answer.Headers.TryGetValues(BootstrapVote.Header, out var votes) ? BootstrapVote.Parse(votes.First()) : null,
                 Participants =
                 [

@@ -43,7 +43,7 @@ internal static class PeerApplication
         application.UseRouting();
         application.MapPeerTransport();
         application.MapGrpcService<PeerWatchService>();
-        MemberEndpoints.Map(application, members, participants, witnesses, incarnation);
+        MemberEndpoints.Map(application, members, participants, witnesses, incarnation, options.Locator);
         skipped.Map(application);
         options.Elastic?.Map(application);
         options.Locator?.Map(application);

@@ -45,6 +45,9 @@ public sealed record NodeOptions
     /// <summary>Gets the locator of members that have moved; null if only an operator changes addresses.</summary>
     internal MemberLocator? Locator { get; init; }
 
+    /// <summary>Gets the peer URLs at which the start looks for members that have moved; null if it does not.</summary>
+    internal IReadOnlyList<Uri>? PeerSeeds { get; init; }
+
     /// <summary>Gets the settings of the built-in CA; null if the member does not use it.</summary>
     internal TrustOptions? Trust { get; init; }
 

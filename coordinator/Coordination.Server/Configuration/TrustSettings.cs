@@ -39,8 +39,12 @@ internal static class TrustSettings
         "kubernetes-service", SettingForms.OptionalText, null,
         "With --kubernetes-secret: https URL of the Service for clients. Pods join through it, and their certificates include its host.");
 
+    private static readonly Setting<IReadOnlyList<string>> Seeds = Section.Part(
+        "peer-seeds", SettingForms.WordsOrNone, [],
+        "With --init or --join: the current addresses of the members, as HOST or HOST:PORT. Needed only if all of them have moved.");
+
     /// <summary>Gets all settings in the order of the help text.</summary>
-    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime, Hosts, Secret, Service];
+    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime, Hosts, Secret, Service, Seeds];
 
     /// <summary>Sets the values that follow from these settings, unless they are given.</summary>
     public static void Imply(SettingValues values, ConfigurationReport report)
@@ -52,9 +56,9 @@ internal static class TrustSettings
                 report.Note($"{values.Describe(Address)} has no effect without --init or --join.");
             }
 
-            if (values.Get(Hosts).Count > 0)
+            foreach (var list in new[] { Hosts, Seeds }.Where(list => values.Get(list).Count > 0))
             {
-                report.Note($"{values.Describe(Hosts)} has no effect without --init or --join.");
+                report.Note($"{values.Describe(list)} has no effect without --init or --join.");
             }
 
             return;
@@ -103,6 +107,7 @@ internal static class TrustSettings
                 Hosts = [.. values.Get(Hosts).Where(IsHost).Select(static host => new UriBuilder(Uri.UriSchemeHttps, host).Uri.IdnHost)],
             },
             ClientTls = options.ClientTls with { CertificateFile = folder.MemberFile, KeyFile = folder.MemberFile },
+            PeerSeeds = [.. values.Get(Seeds).Select(FindSeed).OfType<Uri>()],
             PeerTls = options.PeerTls with
             {
                 CertificateFile = folder.MemberFile,
@@ -160,6 +165,7 @@ internal static class TrustSettings
                 values.IsGiven(ClusteringSettings.InitialCluster) || options.InitialClusterState != InitialClusterState.New
                 || options.Discovery is not null || options.Witness is not null,
                 "finds the members itself; remove --initial-cluster, --initial-cluster-state, --witness and the flags for discovery"),
+            (values.Get(Seeds).Any(static seed => FindSeed(seed) is null), "needs HOST or HOST:PORT in --peer-seeds, without a scheme"),
             (values.Get(Lifetime) > TimeSpan.FromDays(3660), "allows a --certificate-lifetime of at most ten years"),
             (!values.Get(Hosts).All(IsHost), "needs host names or IP addresses in --certificate-hosts, without a scheme, port or wildcard"),
         ];
@@ -170,6 +176,12 @@ internal static class TrustSettings
             report.Refuse($"--{mode.Name} {rule}.");
         }
     }
+
+    private static Uri? FindSeed(string text) =>
+        IsHost(text) ? new UriBuilder(Uri.UriSchemeHttps, text, 2380).Uri
+        : Uri.TryCreate($"https://{text}", UriKind.Absolute, out var url) && url is { PathAndQuery: "/", UserInfo: "" }
+            && text.EndsWith($":{url.Port}", StringComparison.Ordinal) ? url
+        : null;
 
     private static bool IsHost(string text) =>
         Uri.CheckHostName(text) != UriHostNameType.Unknown && !text.Contains("]:", StringComparison.Ordinal);

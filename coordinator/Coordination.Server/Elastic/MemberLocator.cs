@@ -37,9 +37,7 @@ internal sealed class MemberLocator(string address, TimeProvider time)
     {
         if (await members.PostToAllAsync(OwnerPath, [], FindOriginal, cancellationToken) is [var original, ..])
         {
-            throw new NodeStartException(
-                $"The data directory is a copy of that of the member {owner.MemberId:x}, which runs at {original}. Start this process "
-                + "with an empty directory.");
+            throw CloneCheck.Refuse(owner.MemberId, original);
         }
 
         string? FindOriginal(string answer) =>

@@ -24,7 +24,9 @@ internal sealed class LocalMember : IAsyncDisposable
         NodeOptions options, NodeLogging logging, ServiceProvider services, DataDirectory directory, NodeTls tls, MemberListReader reader)
     {
         _services = services;
-        Options = options;
+        Options = options.PeerSeeds is null
+            ? options
+            : options with { Locator = new(options.InitialAdvertisePeerUrls[0].OriginalString, options.TimeProvider) };
         Logging = logging;
         Directory = directory;
         Tls = tls;
@@ -95,7 +97,6 @@ internal sealed class LocalMember : IAsyncDisposable
                 ? directory.Identity
                 : await new ClusterJoin(options, reader, options.TimeProvider).FindIdentityAsync(cancellationToken);
             var patient = reader.WithLongestTimeout();
-            await Enrollment.CheckNotRunningAsync(options, identity, patient, cancellationToken);
             if (directory.IsNew && identity.HasJoined)
             {
                 // Only the leader may know that this member has run. Initial members check later, because they need their peer port.

@@ -7,6 +7,7 @@ using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Network;
 using Coordination.Server.Cluster;
+using Coordination.Server.Elastic;
 using Coordination.Server.Identity;
 using Coordination.Server.Incarnations;
 using Coordination.Server.Logging;
@@ -107,6 +108,8 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         IncarnationWatch? watch = null;
         try
         {
+            var move = MemberMove.Create(member);
+            await (move?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
             member.Incarnation.Prepare(member.TakesOver);
             network = await ClusterNetwork.StartAsync(member);
             if (member.Incarnation.IsUndecided)
@@ -136,7 +139,8 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             // A single member waits only until it has applied its own log.
             progress?.Report(member.Identity.Members.Count > 1 ? StartPhase.Joining : StartPhase.Recovering);
             var ended = Task.WhenAny(store.Failed, watch.Outdated).Unwrap();
-            await StartStep.RunAsync(stop => AwaitReadAsync(member, store, stop), ended, cancellationToken);
+            Task ReadAsync(CancellationToken stop) => AwaitReadAsync(member, store, stop);
+            await StartStep.RunAsync(stop => move?.RunAsync(store.Default, ReadAsync, stop) ?? ReadAsync(stop), ended, cancellationToken);
             await StartStep.RunAsync(watch.CheckAsync, ended, cancellationToken);
             await StartStep.RunAsync(stop => RevisionStart.RunAsync(member, store, stop), ended, cancellationToken);
             return new NodeFoundation(member, network, store, peers, watch);
@@ -218,7 +222,8 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             }
 
             var voters = member.Members.All.Count(static member => member.IsVoter);
-            LogWaiting(member.Loggers.CreateLogger<NodeFoundation>(), voters, (voters / 2) + 1);
+            var advice = member.Options.Trust is { Pod: null } ? ". If they all have new addresses, list these in --peer-seeds" : "";
+            LogWaiting(member.Loggers.CreateLogger<NodeFoundation>(), voters, (voters / 2) + 1, advice);
         }
     }
 
@@ -240,6 +245,6 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     [LoggerMessage(
         EventId = 5010, Level = LogLevel.Warning,
-        Message = "still waiting for a leader: of the {Members} members of the cluster, {Quorum} have to run and reach each other")]
-    private static partial void LogWaiting(ILogger logger, int members, int quorum);
+        Message = "still waiting for a leader: of the {Members} members of the cluster, {Quorum} have to run and reach each other{Advice}")]
+    private static partial void LogWaiting(ILogger logger, int members, int quorum, string advice);
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using Coordination.Replication.Directories;
-using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
 using Coordination.Server.Kubernetes;
 using Coordination.Storage.Files;
@@ -48,6 +47,7 @@ internal static class Enrollment
             }
 
             CheckLogFolder(options, path);
+            FormerDirectory.CheckJoin(options, path);
             var token = trust.Join is null ? null : JoinToken.Read(trust.Join, isForProxies: false);
             await using var probe = new PeerProbe(options.ListenPeerUrls);
             token = pods is null ? token : await pods.FindTokenAsync(cancellationToken);
@@ -63,25 +63,6 @@ internal static class Enrollment
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw DataDirectory.Unusable(path, failure);
-        }
-    }
-
-    /// <summary>Refuses the clone of a machine. It would vote in the name of its original.</summary>
-    /// <exception cref="NodeStartException">The original member is still running at another address.</exception>
-    public static async Task CheckNotRunningAsync(
-        NodeOptions options, StoredIdentity identity, MemberListReader reader, CancellationToken cancellationToken)
-    {
-        var own = options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString);
-        foreach (var url in options.Trust is null ? [] : identity.Self.PeerUrls.Except(own))
-        {
-            // After a move, another member can have that address.
-            var list = await reader.ReadAsync(url, cancellationToken);
-            if (list.Members.Any(member => member.Id == identity.MemberId && member.PeerUrls.Contains(url)))
-            {
-                throw new NodeStartException(
-                    $"The data directory is a copy of that of the member {identity.MemberId:x}, which runs at {url}. Start this process "
-                    + "with an empty directory.");
-            }
         }
     }
 
@@ -145,12 +126,6 @@ internal static class Enrollment
         }
     }
 
-    /// <summary>The default data directory is named after the address, so it changes when the machine gets another one.</summary>
-    private static string? FindDirectoryOfOtherAddress(NodeOptions options, string path) => options.DataDirectory != $"{options.Name}.etcd"
-        ? null
-        : Directory.EnumerateDirectories(Path.GetDirectoryName(path)!, "*.etcd")
-            .FirstOrDefault(other => other != path && new TrustFolder(other).HasAuthority);
-
     private static async Task<NodeOptions> CreateAsync(
         NodeOptions options, string path, PeerProbe probe, CancellationToken cancellationToken)
     {
@@ -162,7 +137,7 @@ internal static class Enrollment
                 + $"another cluster, first remove the context from {ContextFile.DefaultPath}: coordctl context remove {context}");
         }
 
-        if (FindDirectoryOfOtherAddress(options, path) is { } other)
+        if (FormerDirectory.FindAll(options, path) is [var other, ..])
         {
             throw new NodeStartException(
                 $"--init would create a second cluster beside the member in {other}. If its address has changed, add --data-dir={other}. "

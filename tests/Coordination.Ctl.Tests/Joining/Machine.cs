@@ -11,16 +11,19 @@ internal sealed class Machine(string name, DirectoryInfo folder) : IAsyncDisposa
 
     public string Name => name;
 
-    public LoopbackPorts Ports { get; } = LoopbackPorts.Find() with { Scheme = "https" };
+    public LoopbackPorts Ports { get; set; } = LoopbackPorts.Find() with { Scheme = "https" };
 
-    public string ClientUrl => $"https://127.0.0.1:{Ports.Client}";
+    /// <summary>Gets or sets the loopback address of the next start.</summary>
+    public string Host { get; set; } = "127.0.0.1";
+
+    public string ClientUrl => $"https://{Host}:{Ports.Client}";
 
     public string Data { get; } = Path.Combine(folder.FullName, "data");
 
     /// <summary>Gets the file with the contexts of the user who runs the server.</summary>
     public string Contexts { get; } = Path.Combine(folder.FullName, "contexts.json");
 
-    public string PeerUrl => $"https://127.0.0.1:{Ports.Peer}";
+    public string PeerUrl => $"https://{Host}:{Ports.Peer}";
 
     public string Output => _process?.Output ?? "";
 
