@@ -48,7 +48,7 @@ internal static class Commands
             .. Section(
                 "MANAGE THE CLUSTER",
                 MembersCommand.Command, MemberCommands.Command, EndpointCommands.Command, MoveLeaderCommand.Command,
-                PartitionsCommand.Command, SizeCommand.Command, DowngradeCommands.Command),
+                PartitionsCommand.Command, SizeCommand.Command, UpgradeCommands.Command, DowngradeCommands.Command),
             .. Section(
                 "MAINTAIN THE STORE",
                 AlarmCommands.Command, CompactionCommand.Command, DefragCommand.Command, CheckCommands.Command,

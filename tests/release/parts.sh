@@ -31,6 +31,7 @@ part silo-upgrade 'build previous' 'silos of the previous release' '
     EARLIER_SILO_HOST=$(dirname "$(tests/previous-release.sh)")/../silo-host/Coordination.Orleans.SiloHost explicit Orleans UpgradeTests'
 part site-upgrade 'build previous' 'members and clients of the previous release' '
     SITE_EARLIER_SERVER=$(tests/previous-release.sh) SITE_MIXED_CLIENTS=1 SITE_PATIENCE=180 SITE_STEPS=2 explicit Site LongRunTests'
+part rollback 'build previous' 'an upgrade, its rollback and its finalization' 'explicit Ctl RollbackTests'
 part simulator build 'new seeds for each kind of world' '
     simulate
     for world in "" --witness --sites; do simulate --replicas core $world; done

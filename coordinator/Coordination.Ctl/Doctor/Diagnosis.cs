@@ -22,7 +22,7 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
             + $"{cluster.Responding.Count()} of {cluster.Members.Count}."
             + string.Concat(cluster.Responding.Where(static member => member.Now.Find("etcd_server_is_leader") > 0)
                 .Select(static leader => $" The leader is {leader.Name}.")),
-            .. ZoneChecks.Describe(cluster), .. PlannerChecks.Describe(cluster),
+            .. ZoneChecks.Describe(cluster), .. PlannerChecks.Describe(cluster), .. MemberVersions.DescribeUpgrade(cluster),
         ],
         [
             .. SplitChecks.Run(cluster),

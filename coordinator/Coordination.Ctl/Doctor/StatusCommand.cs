@@ -31,6 +31,9 @@ internal static class StatusCommand
             Json = GoJson.Object(
                 ("health", health), ("members", cluster.Members.Count), ("responding", cluster.Responding.Count()), ("leader", leader),
                 ("services", registry?.Services), ("instances", registry?.Instances), ("healthy_instances", registry?.Healthy),
+                ("versions", cluster.Members.Select(
+                    static one => GoJson.Object(("name", one.Name), ("version", MemberVersions.Find(one))))),
+                ("rollback_version", MemberVersions.FindRollbackTarget(cluster)),
                 ("problems", findings.Select(static finding => finding.Summary)),
                 ("causes", findings.Select(static finding => finding.Problem.ToString()).Distinct()),
                 ("not_checked", cluster.Workload.NotChecked)),
@@ -47,14 +50,15 @@ internal static class StatusCommand
                 output.Line($"Services  {services}, with {healthy} of {instances} instances healthy");
             }
 
+            output.Line($"Version   {Terminal.Printable(MemberVersions.Describe(cluster))}");
             foreach (var finding in findings)
             {
                 output.Line($"Problem   {Terminal.Printable(finding.Summary)}");
             }
 
-            foreach (var gap in cluster.Workload.NotChecked)
+            foreach (var note in MemberVersions.DescribeUpgrade(cluster).Concat(cluster.Workload.NotChecked))
             {
-                output.Line($"Note      {Terminal.Printable(gap)}");
+                output.Line($"Note      {Terminal.Printable(note)}");
             }
         }
     }

@@ -14,6 +14,9 @@ namespace Coordination.Partitioning.Members;
 internal sealed partial class ClusterMembers(
     StoredIdentity identity, bool isNew, TimeProvider time, ILogger<ClusterMembers> logger)
 {
+    /// <summary>The feature number of this release.</summary>
+    public const byte Latest = SpaceReserves;
+
     /// <summary>The number that a member publishes if it has access control. Later features get greater numbers.</summary>
     private const byte AccessControl = 1;
 
@@ -61,8 +64,6 @@ internal sealed partial class ClusterMembers(
 
     /// <summary>The feature number from which a member applies grants that ignore the alarm NOSPACE, and closes its reserve.</summary>
     private const byte SpaceReserves = 15;
-
-    private const byte Latest = SpaceReserves;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -140,19 +141,16 @@ internal sealed partial class ClusterMembers(
     /// <summary>
     /// Returns whether all members can move replicas away from a member that is being removed. Any of them can become the leader.
     /// </summary>
-    public bool CanDrain(MetadataSnapshot known) =>
-        Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= Draining);
+    public bool CanDrain(MetadataSnapshot known) => CanUse(known, Draining);
 
     /// <summary>Returns whether all members can limit the voters of partition 0. Any of them can become the leader.</summary>
-    public bool CanLimitVoters(MetadataSnapshot known) =>
-        Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= VoterLimits);
+    public bool CanLimitVoters(MetadataSnapshot known) => CanUse(known, VoterLimits);
 
     /// <summary>
     /// Returns whether partitions can share a database. Until all members have this release, each of them can still go back to an earlier
     /// one.
     /// </summary>
-    public bool CanShareDatabase(MetadataSnapshot known) =>
-        Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= SharedDatabases);
+    public bool CanShareDatabase(MetadataSnapshot known) => CanUse(known, SharedDatabases);
 
     /// <summary>
     /// Waits a short time until all members have published their features. A member serves clients a moment before it does, so that a
@@ -237,24 +235,19 @@ internal sealed partial class ClusterMembers(
         MemberRows.FindFeatures(_metadata?.Current ?? MetadataSnapshot.Empty, member) < ReplicaCalls;
 
     /// <summary>Returns whether all members can apply a transaction that ignores the alarm NOSPACE.</summary>
-    public bool CanIgnoreQuota() => _metadata?.Current is { } known
-        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= QuotaExemptions);
+    public bool CanIgnoreQuota() => CanUse(_metadata?.Current, QuotaExemptions);
 
     /// <summary>Returns whether all members can drop a lost partition with others inside, and begin a lost creation again.</summary>
-    public bool CanEndLostChanges() => _metadata?.Current is { } known
-        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LostChanges);
+    public bool CanEndLostChanges() => CanUse(_metadata?.Current, LostChanges);
 
     /// <summary>Returns whether all members can apply a join in parts.</summary>
-    public bool CanJoinInParts() => _metadata?.Current is { } known
-        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= JoinParts);
+    public bool CanJoinInParts() => CanUse(_metadata?.Current, JoinParts);
 
     /// <summary>Returns whether all members can apply and store leases with an owner.</summary>
-    public bool CanOwnLeases() => _metadata?.Current is { } known
-        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LeaseOwners);
+    public bool CanOwnLeases() => CanUse(_metadata?.Current, LeaseOwners);
 
     /// <summary>Returns whether all members keep a reserve of space for sessions.</summary>
-    public bool CanUseReserves() => _metadata?.Current is { } known
-        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= SpaceReserves);
+    public bool CanUseReserves() => CanUse(_metadata?.Current, SpaceReserves);
 
     /// <summary>Returns whether a member reports what applications use.</summary>
     public bool KnowsBudgets(ulong member) =>
@@ -294,6 +287,7 @@ internal sealed partial class ClusterMembers(
             [
                 MemberRows.Write(known, self with { Name = name, ClientUrls = clientUrls }),
                 MemberRows.WriteFeatures(SelfId, Latest),
+                .. ClusterFormat.WriteFirst(known, Read(known), SelfId),
                 .. ClientTerm.WriteOffset(known),
                 ClusterVersion.Write(SelfId, version),
                 MemberRows.WriteZone(SelfId, zone),
@@ -314,6 +308,10 @@ internal sealed partial class ClusterMembers(
             }
         }
     }
+
+    /// <summary>Returns whether all members have a feature, and none can be rolled back to a release without it.</summary>
+    private bool CanUse(MetadataSnapshot? known, byte feature) => known is not null && (ClusterFormat.Find(known) ?? Latest) >= feature
+        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= feature);
 
     private Snapshot GetSnapshot()
     {

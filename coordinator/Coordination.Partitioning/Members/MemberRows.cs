@@ -145,6 +145,10 @@ internal static class MemberRows
         ? new MetadataWrite(Changes, MetadataCondition.AtVersion(version), ReadOnlyMemory<byte>.Empty)
         : new MetadataWrite(Changes, MetadataCondition.Absent, null);
 
+    /// <summary>Returns the condition that a row is as in <paramref name="basis"/>.</summary>
+    public static MetadataCondition IsUnchanged(MetadataSnapshot basis, string key) =>
+        basis.Rows.TryGetValue(key, out var row) ? MetadataCondition.AtVersion(row.Version) : MetadataCondition.Absent;
+
     private static string FindText(MetadataSnapshot metadata, string key) =>
         metadata.Rows.TryGetValue(key, out var row) ? Encoding.UTF8.GetString(row.Value.Span) : string.Empty;
 
@@ -153,9 +157,6 @@ internal static class MemberRows
 
     private static MetadataWrite WriteText(string key, string text) =>
         new(key, MetadataCondition.None, text.Length > 0 ? Encoding.UTF8.GetBytes(text) : default(ReadOnlyMemory<byte>?));
-
-    private static MetadataCondition IsUnchanged(MetadataSnapshot basis, string key) =>
-        basis.Rows.TryGetValue(key, out var row) ? MetadataCondition.AtVersion(row.Version) : MetadataCondition.Absent;
 
     private static string KeyOf(string begin, ulong member) => string.Create(CultureInfo.InvariantCulture, $"{begin}{member:x16}");
 }

@@ -21,6 +21,7 @@ public static class IdentityFile
     private const string FormatWithWitness = "4";
     private const string FormatOfRestored = "5";
     private const string FormatWithIncarnation = "6";
+    private const string FormatWithFeatures = "7";
     private const string FormatOfOneMember = "1";
     private const string ClusterField = "cluster-id ";
     private const string MemberField = "member-id ";
@@ -30,6 +31,7 @@ public static class IdentityFile
     private const string JoinedLine = "joined";
     private const string RestoredField = "restored-revision ";
     private const string IncarnationField = "incarnation ";
+    private const string FeaturesField = "features ";
     private const string ChecksumField = "sha256 ";
     private const int LinesMin = 6;
     private const int LengthMax = 64 * 1024;
@@ -71,13 +73,15 @@ public static class IdentityFile
     internal static string Serialize(StoredIdentity identity)
     {
         var content = new StringBuilder();
-        var format = identity.Incarnation is not null ? FormatWithIncarnation
+        var format = identity.Features > 0 ? FormatWithFeatures
+            : identity.Incarnation is not null ? FormatWithIncarnation
             : identity.RestoredRevision is not null ? FormatOfRestored
             : identity.Members.Any(static member => member.IsWitness) ? FormatWithWitness
             : identity.HasJoined ? FormatOfJoined
             : Format;
         content.Append(CultureInfo.InvariantCulture, $"{Title}{format}\n{ClusterField}{identity.ClusterId:x16}\n");
         content.Append(CultureInfo.InvariantCulture, $"{MemberField}{identity.MemberId:x16}\n");
+        content.Append(identity.Features > 0 ? $"{FeaturesField}{identity.Features:x16}\n" : string.Empty);
         content.Append(identity.Incarnation is { } incarnation ? $"{IncarnationField}{incarnation}\n" : string.Empty);
         content.Append(identity.HasJoined ? $"{JoinedLine}\n" : string.Empty);
         if (identity.RestoredRevision is { } restored)
@@ -100,11 +104,12 @@ public static class IdentityFile
         var lines = text.Split('\n');
         var format = lines[0].StartsWith(Title, StringComparison.Ordinal) ? lines[0][Title.Length..] : string.Empty;
         if (format.Length > 0 && format is not (
-            Format or FormatOfJoined or FormatWithWitness or FormatOfRestored or FormatWithIncarnation or FormatOfOneMember))
+            Format or FormatOfJoined or FormatWithWitness or FormatOfRestored or FormatWithIncarnation or FormatWithFeatures
+            or FormatOfOneMember))
         {
             throw new DataDirectoryException(
                 $"{path}: the data directory has format {format}, and this version knows formats {FormatOfOneMember} to "
-                + $"{FormatWithIncarnation} only; run the version that wrote it, or give another --data-dir.");
+                + $"{FormatWithFeatures} only; run the version that wrote it, or give another --data-dir.");
         }
 
         var end = text.LastIndexOf(ChecksumField, StringComparison.Ordinal);
@@ -112,11 +117,17 @@ public static class IdentityFile
         if (isWhole && TryReadId(lines[1], ClusterField, out var cluster) && TryReadId(lines[2], MemberField, out var member))
         {
             var rest = lines[3..^2];
-            var incarnation = format == FormatWithIncarnation ? ReadIncarnation(rest) : null;
-            if (incarnation is not null)
+            var features = 0UL;
+            if (format == FormatWithFeatures && rest.Length > 1 && TryReadId(rest[0], FeaturesField, out features))
+            {
+                rest = rest[1..];
+            }
+
+            var incarnation = format == FormatWithIncarnation || features > 0 ? ReadIncarnation(rest) : null;
+            if (incarnation is not null || features > 0)
             {
                 // The remaining lines are those of an earlier format.
-                rest = rest[1..];
+                rest = incarnation is null ? rest : rest[1..];
                 format = rest[0].StartsWith(RestoredField, StringComparison.Ordinal) ? FormatOfRestored : FormatWithWitness;
             }
 
@@ -136,6 +147,7 @@ public static class IdentityFile
                 {
                     HasJoined = rest[0] == JoinedLine,
                     Incarnation = incarnation,
+                    Features = features,
                     RestoredRevision = format == FormatOfRestored ? (long)restored : null,
                 };
             }

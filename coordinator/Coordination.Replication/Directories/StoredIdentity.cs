@@ -29,6 +29,9 @@ public sealed record StoredIdentity(ulong ClusterId, ulong MemberId, IReadOnlyLi
     /// <summary>Gets the incarnation; null until a new cluster has begun, and if a release up to 0.3.0 began it.</summary>
     public Incarnation? Incarnation { get; init; }
 
+    /// <summary>Gets the feature number that a release needs to open the directory; 0 if 0.3.0 can.</summary>
+    public ulong Features { get; init; }
+
     /// <summary>Gets the id of the cluster in the peer protocol.</summary>
     public ulong PeerClusterId => Incarnation?.Id ?? ClusterId;
 }

@@ -8,6 +8,7 @@ using Coordination.Replication.Hosting;
 using Coordination.Server.Configuration;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
+using Coordination.Server.Identity;
 using Coordination.Server.Logging;
 using Coordination.Server.Trust;
 
@@ -182,6 +183,7 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
         WebApplication? application = null;
         try
         {
+            FormatKeeper.Check(ClusterFormat.Find(foundation.Store.Default.Metadata.Current));
             application = NodeApplication.Build(options, foundation);
             if (options.InitialCorruptCheck && !foundation.Store.IsWitness)
             {
@@ -198,6 +200,7 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
                 stop => foundation.Members.PublishAsync(
                     options.Name, options.Zone ?? string.Empty, options.LeaderZone ?? string.Empty, EtcdVersion.Server, advertised, stop),
                 foundation.Ended, cancellationToken);
+            application.Services.GetRequiredService<FormatKeeper>();
             var node = new CoordinatorNode(options, foundation, application, folder, logger);
             node.LogReady();
             if (!foundation.Store.IsWitness)

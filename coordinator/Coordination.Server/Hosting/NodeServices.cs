@@ -37,6 +37,7 @@ using Coordination.Server.Cluster;
 using Coordination.Server.Configuration;
 using Coordination.Server.Discovery;
 using Coordination.Server.Http;
+using Coordination.Server.Identity;
 using Coordination.Server.Keeping;
 using Coordination.Server.Kubernetes;
 using Coordination.Server.Metrics;
@@ -147,6 +148,8 @@ internal static class NodeServices
         services.AddSingleton<IReplicaRequests>(provider => new ReplicaRequests(
             foundation.Silo, provider.GetRequiredService<IPartitionHosting>(), foundation.Replicas, foundation.Members,
             options.ElectionTimeout, provider.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(_ => new FormatKeeper(
+            foundation.Directory, foundation.Store.Default, options.TimeProvider, foundation.Loggers.CreateLogger<FormatKeeper>()));
         services.AddSingleton<PeerMetrics>();
         services.AddSingleton(provider => new SpaceMetrics(
             foundation.Meters, foundation.Store, options, provider.GetRequiredService<TimeProvider>()));

@@ -52,6 +52,7 @@ internal sealed class DataDirectory : IDisposable
             var identity = IdentityFile.Find(RealFileSystem.Instance, path) is { } stored
                 ? UpdateWitness(stored, path, options)
                 : Create(path, options);
+            FormatKeeper.Check(identity?.Features);
             WitnessRules.CheckKind(identity, path, options);
             CheckOwner(identity, path, options);
             var directory = new DataDirectory(path, identity, held);

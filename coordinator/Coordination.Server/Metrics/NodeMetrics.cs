@@ -85,6 +85,9 @@ internal sealed class NodeMetrics
     private void ObserveIdentity(PartitionHost store, ClusterMembers members, NodeOptions options)
     {
         Label("coordination_version", "The running release, as a label. Always 1.", "version", () => ProductVersion.Release);
+        Label(
+            "coordination_rollback_version", "The release to which members can be rolled back, or none, as a label. Always 1.", "version",
+            () => ClusterFormat.FindRollbackTarget(store.Default.View.Metadata)?.ToString() ?? "none");
         Label("etcd_server_version", "The etcd version, as a label. Always 1.", "server_version", static () => EtcdVersion.Server);
         Label(
             "etcd_cluster_version", "The version that all members support, as a label. Always 1.", "cluster_version",

@@ -27,6 +27,9 @@ internal sealed class Machine(string name, DirectoryInfo folder) : IAsyncDisposa
 
     public string Output => _process?.Output ?? "";
 
+    /// <summary>Gets or sets the server of the next start.</summary>
+    public ServerCommand Program { get; set; } = ServerCommand.Coordinator;
+
     /// <summary>Gets or sets a program that starts the server.</summary>
     public IReadOnlyList<string> Runner { get; set; } = [];
 
@@ -44,7 +47,7 @@ internal sealed class Machine(string name, DirectoryInfo folder) : IAsyncDisposa
     {
         await KillAsync();
         _flags = flags.Length > 0 ? flags : _flags;
-        var command = ServerCommand.Coordinator with { Runner = Runner, Variables = new() { ["COORDCTL_CONTEXTS"] = Contexts } };
+        var command = Program with { Runner = Runner, Variables = new() { ["COORDCTL_CONTEXTS"] = Contexts } };
         _process = ServerProcess.Start(command, folder,
         [
             $"--name={name}", $"--data-dir={Data}", $"--listen-client-urls={ClientUrl}", $"--advertise-client-urls={ClientUrl}",

@@ -72,9 +72,9 @@ public sealed class NewerCommandTests : IAsyncLifetime
     {
         Assert.Equal("Authentication Status: false\nAuthRevision: 1\n", await CtlProgram.Run(Url, "auth", "status"));
         Assert.Contains("\"authRevision\":1}", await CtlProgram.Run(Url, "auth", "status", "-w=json"), StringComparison.Ordinal);
-        Assert.Equal("Downgrade validate success, cluster version 3.6\n", await CtlProgram.Run(Url, "downgrade", "validate", "3.5"));
-        Assert.Equal("Downgrade enable success, cluster version 3.6\n", await CtlProgram.Run(Url, "downgrade", "enable", "3.5"));
-        Assert.StartsWith("Downgrade cancel success", await CtlProgram.Run(Url, "downgrade", "cancel"), StringComparison.Ordinal);
+        var enable = await CtlProgram.Try(CtlProgram.Path, Url, ["downgrade", "enable", "3.5"]);
+        Assert.Contains("no earlier release can open the data", enable.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("The upgrade is finalized", await CtlProgram.Run(Url, "upgrade", "finalize"), StringComparison.Ordinal);
         await AssertErrorAsync(128, "TARGET_VERSION not provided", "downgrade enable");
         await AssertErrorAsync(1, "etcdserver: no inflight downgrade job", "downgrade cancel");
     }

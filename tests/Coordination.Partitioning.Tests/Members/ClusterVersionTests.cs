@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Coordination.EmbeddedNodes;
+using Coordination.Partitioning.Members;
 using Coordination.Protocol.Etcd;
 using Coordination.Server;
 using Coordination.StateMachine.Metadata;
@@ -59,7 +60,7 @@ public sealed class ClusterVersionTests
     [Fact]
     public async Task Downgrade_is_validated_enabled_and_cancelled()
     {
-        await using var node = await SingleNode.StartAsync();
+        await using var node = await StartUpgradedAsync();
         using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
         var maintenance = new Maintenance.MaintenanceClient(channel);
 
@@ -75,6 +76,53 @@ public sealed class ClusterVersionTests
         await AssertRefusedAsync(maintenance, DowngradeAction.Enable, "3.4", "etcdserver: cluster has a downgrade job in progress");
         await CallAsync(maintenance, DowngradeAction.Cancel, "");
         Assert.Equal("3.6.0", await ReadVersionAsync(node.Node.ClientUrl));
+    }
+
+    [Fact]
+    public async Task New_formats_begin_when_the_upgrade_is_finalized()
+    {
+        await using var node = await StartUpgradedAsync();
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        var (members, directory) = (node.Node.Foundation.Members, node.Node.Foundation.Directory);
+        Assert.Equal((true, false, 0UL), (members.CanOwnLeases(), members.CanUseReserves(), directory.Identity.Features));
+
+        await CallAsync(new Maintenance.MaintenanceClient(channel), DowngradeAction.Finalize, "");
+
+        Assert.True(members.CanUseReserves());
+        await Eventually.Holds(() => directory.Identity.Features == ClusterMembers.Latest);
+    }
+
+    [Fact]
+    public async Task New_cluster_needs_no_finalization()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync(members: 2);
+
+        await Eventually.Holds(() => cluster.Names.All(name => cluster[name].Foundation.Directory.Identity.Features > ClusterFormat.First));
+        Assert.True(cluster["n1"].Foundation.Members.CanUseReserves());
+    }
+
+    [Fact]
+    public async Task Release_does_not_start_after_a_later_one_was_finalized()
+    {
+        await using var node = await SingleNode.StartAsync();
+        var metadata = node.Node.Foundation.Store.Default.Metadata;
+        await metadata.TryWriteAsync([ClusterFormat.Write(metadata.Current, ClusterMembers.Latest + 1)]);
+
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(node.RestartAsync);
+
+        Assert.Contains("The data are intact. Start the later release.", refusal.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Starts a node whose metadata and identity are as 0.3.0 leaves them.</summary>
+    private static async Task<SingleNode> StartUpgradedAsync()
+    {
+        var node = await SingleNode.StartAsync();
+        var foundation = node.Node.Foundation;
+        await foundation.Store.Default.Metadata.TryWriteAsync(
+            [new MetadataWrite("cluster-format", MetadataCondition.None, null), MemberRows.WriteFeatures(node.Node.MemberId, 14)]);
+        foundation.Directory.Store(foundation.Directory.Identity with { Features = 0 });
+        await node.RestartAsync();
+        return node;
     }
 
     private static async Task PublishAsync(CoordinatorNode node, string version)

@@ -165,14 +165,37 @@ public sealed class IdentityFileTests : IDisposable
         Assert.Equal(("a1.b2.c3/1.3/f", hasJoined, revision), ($"{read.Incarnation}", read.HasJoined, read.RestoredRevision));
     }
 
+    [Theory]
+    [InlineData(null, false, "initial-member ")]
+    [InlineData(null, true, "joined")]
+    [InlineData("a1.1.0//", true, "incarnation a1.1.0//\njoined")]
+    public void Member_of_a_finalized_cluster_has_format_7(string? incarnation, bool hasJoined, string next)
+    {
+        IdentityFile.Write(
+            RealFileSystem.Instance, _folder,
+            Sample with { Features = 15, Incarnation = Incarnation.Parse(incarnation ?? ""), HasJoined = hasJoined });
+
+        Assert.StartsWith(
+            $"""
+            coordination data directory, format 7
+            cluster-id cdf818194e3a8c32
+            member-id 8e9e05c52164694d
+            features 000000000000000f
+            {next}
+            """,
+            File.ReadAllText(FilePath), StringComparison.Ordinal);
+        var read = IdentityFile.Find(RealFileSystem.Instance, _folder)!;
+        Assert.Equal((15UL, incarnation, hasJoined), (read.Features, read.Incarnation?.ToString(), read.HasJoined));
+    }
+
     [Fact]
     public void Another_format_is_refused_with_what_to_do()
     {
-        File.WriteAllText(FilePath, "coordination data directory, format 7\nwhatever\n");
+        File.WriteAllText(FilePath, "coordination data directory, format 8\nwhatever\n");
 
         var refusal = Assert.Throws<DataDirectoryException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
 
-        Assert.Contains("has format 7, and this version knows formats 1 to 6 only", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("has format 8, and this version knows formats 1 to 7 only", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

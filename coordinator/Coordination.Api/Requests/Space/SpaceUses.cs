@@ -9,7 +9,7 @@ namespace Coordination.Api.Requests.Space;
 
 /// <summary>
 /// Finds the purpose of a write that a full store has refused as data. Other purposes need log entries that earlier releases cannot read,
-/// so everything is data until all members are upgraded. Thread-safe.
+/// so everything is data until the upgrade is finalized. Thread-safe.
 /// </summary>
 internal sealed class SpaceUses(EtcdServiceOptions options, ClusterMembers members)
 {
