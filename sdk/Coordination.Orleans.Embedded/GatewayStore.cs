@@ -14,6 +14,7 @@ internal sealed class GatewayStore : IAsyncDisposable, IDisposable
     public GatewayStore(EmbeddedClusteringOptions options, ILoggerFactory loggers, IMeterFactory meters)
     {
         _cluster = new RemoteCluster(SeedList.Of(options.Seeds, options.FindSeeds), options.Tls, loggers, meters);
+        _cluster.Members.Succession = new ClusterSuccession();
         Client = new NodeCalls { Fallback = _cluster.Calls }.CreateClient(loggers, static () => IPAddress.Loopback);
     }
 

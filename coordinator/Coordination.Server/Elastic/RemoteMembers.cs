@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
+using Coordination.Server.Incarnations;
 using Coordination.Server.Tls;
 using Coordination.Transport.Links;
 using Grpc.Core;
@@ -59,6 +60,9 @@ internal sealed class RemoteMembers : IDisposable
     /// <summary>Gets or sets the peer URLs of the members, which can be outdated.</summary>
     public IReadOnlyList<string> Known { get => _known; set => _known = value; }
 
+    /// <summary>Gets or sets the rule for changing to a restored cluster; null for a silo, whose grains would be outdated there.</summary>
+    public ClusterSuccession? Succession { get; set; }
+
     /// <summary>Gets the reason why the last search found no member, for messages.</summary>
     public string Problem { get; private set; } = "no member has answered yet";
 
@@ -90,6 +94,12 @@ internal sealed class RemoteMembers : IDisposable
         limit.CancelAfter(ClusterId == 0 ? Timeout + SeedLookup.Patience : Timeout);
         var all = await AskAllAsync((server, host) => AskAsync(server, host, limit), limit.Token);
         cancellationToken.ThrowIfCancellationRequested();
+        if (Succession?.EndSearch(ClusterId) is { } successor)
+        {
+            KeepTo(successor);
+            Known = [];
+            return await SearchAsync(cancellationToken);
+        }
 
         // Merge all lists, because a partitioned member returns an outdated one.
         if (all is [_, ..] members)
@@ -203,9 +213,19 @@ internal sealed class RemoteMembers : IDisposable
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server, MemberEndpoints.Path)) { Headers = { Host = host } };
             using var response = await _http.SendAsync(request, limit.Token);
-            if (!response.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
-                || !ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var cluster)
-                || (Interlocked.CompareExchange(ref _clusterId, cluster, 0) is not 0 and var own && own != cluster))
+            var cluster = response.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
+                && ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) ? id : 0;
+            Interlocked.CompareExchange(ref _clusterId, cluster, 0);
+            var isOwn = cluster != 0 && cluster == ClusterId;
+
+            // Only a seed can lead to a successor. The former address of a member can belong to another application.
+            if (isOwn || (cluster != 0 && host is not null))
+            {
+                var hasReport = response.Headers.TryGetValues(IncarnationReport.Header, out var reports);
+                Succession?.Record(server, cluster, hasReport ? IncarnationReport.Parse(reports!.First()) : null);
+            }
+
+            if (!isOwn)
             {
                 Problem = $"{server.Authority} is starting, or is not a member of this cluster";
                 SeedsHaveOtherCluster |= host is not null && ids is not null;

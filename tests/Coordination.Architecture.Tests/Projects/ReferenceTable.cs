@@ -363,7 +363,7 @@ internal static class ReferenceTable
             "tests",
             [
                 "Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Orleans.SiloHost", "Coordination.Client",
-                "Coordination.Client.Hosting", "Coordination.Server", "Coordination.Processes", OrleansClients,
+                "Coordination.Client.Hosting", "Coordination.Server", "Coordination.Processes", OrleansClients, "Coordination.Ctl",
                 "Coordination.Silo", "Coordination.Silo.Contracts", "Coordination.Protocol", "Coordination.Recipes",
             ],
             ["xunit.v3", "Microsoft.Orleans."]),
