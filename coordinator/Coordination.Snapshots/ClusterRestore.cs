@@ -26,6 +26,7 @@ public static class ClusterRestore
             Remove(unfinished);
             RealFileSystem.Instance.CreateDirectory(unfinished);
             var (restored, hash) = FillStore(unfinished, request);
+            request.AddFiles?.Invoke(unfinished);
             var identity = request.Identity with { Incarnation = new Incarnation(Id: 0, Term: 0, hash) };
 
             // A folder inside the data directory would make it exist too early. The log's usual folder is on the same disk.

@@ -26,6 +26,9 @@ public sealed record RestoreRequest(string Path, string DataDirectory, StoredIde
     /// </summary>
     public bool RaisesRevisions { get; init; }
 
+    /// <summary>Gets the step that adds files to the directory, whose temporary path it receives.</summary>
+    public Action<string>? AddFiles { get; init; }
+
     /// <summary>Gets the receiver of the number of restored changes.</summary>
     public IProgress<long>? Progress { get; init; }
 

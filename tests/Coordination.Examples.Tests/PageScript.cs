@@ -45,7 +45,7 @@ internal static partial class PageScript
             UseProgram(folder, "coordination-proxy", "PROXY_EXECUTABLE");
             var script = string.Join('\n', [Preparation, before, .. BlocksOf(page).SelectMany(ToCommands), after]);
             return await ProgramRun.Expect(
-                "unshare", ["--map-root-user", "--net", "bash", "-c", script, "page", folder.FullName],
+                "unshare", ["--map-root-user", "--net", "--mount", "bash", "-c", script, "page", folder.FullName],
                 TimeSpan.FromMinutes(6), cancelled, RepositoryFile.Find("."));
         }
         finally

@@ -130,6 +130,8 @@ eventually has pods '{.items[*].metadata.name}' ''
 follow '## Restore'
 sign_in
 [ "$(coordctl get last --print-value-only)" = acknowledged ] || fail "The restored cluster lacks the last write."
+kubectl create token tickets --audience=coordination > token
+as_tickets put tickets/a 1 || fail "The restore has locked out the application."
 eventually serves
 eventually is_backed_up prod-2
 ! command helm rollback coordination 1 &> /dev/null || fail "A rollback may stop the members."

@@ -9,8 +9,10 @@ namespace Coordination.Formats;
 /// <param name="Place">The folder or bucket.</param>
 /// <param name="Host">The machine that made it.</param>
 /// <param name="Origin">Its cluster; null in the files of earlier releases.</param>
+/// <param name="Authority">The fingerprint of the built-in CA that the backup contains; null if it contains none.</param>
 internal sealed record BackupDescription(
-    DateTime Time, long Revision, long Keys, long Bytes, bool Encrypted, string Place, string Host, BackupOrigin? Origin = null);
+    DateTime Time, long Revision, long Keys, long Bytes, bool Encrypted, string Place, string Host, BackupOrigin? Origin = null,
+    string? Authority = null);
 
 /// <summary>What identifies the cluster of a backup and its history.</summary>
 /// <param name="Cluster">The id of the cluster, in hexadecimal digits.</param>

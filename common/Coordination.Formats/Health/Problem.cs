@@ -50,6 +50,7 @@ internal enum Problem
     ForceNewClusterIsSet,
     RevisionsCanRepeat,
     NoBackup,
+    BackupLacksAuthority,
     ChecksAreInDoubt,
     ZoneCannotFail,
     TooManyBusyPartitions,

@@ -23,7 +23,7 @@ internal static class AuditedMethods
     {
         "Range", "RangeStream", "LeaseGrant", "LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Hash", "HashKV",
         "AuthStatus", "UserGet", "UserList", "RoleGet", "RoleList", "ListPartitions", "CheckPartition", "GetSelfCompaction",
-        "ListRoutes", "ListJoinTokens", "GetAuthority",
+        "ListRoutes", "ListJoinTokens", "GetAuthority", "ListSettings",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The fields that say what a request is about. Only these are logged, so passwords and values never are.</summary>

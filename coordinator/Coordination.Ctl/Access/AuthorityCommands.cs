@@ -4,7 +4,6 @@ using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Protocol.V1;
-using Grpc.Core;
 
 namespace Coordination.Ctl.Access;
 
@@ -18,11 +17,17 @@ internal static class AuthorityCommands
         IsAddition = true,
         Commands =
         [
+            ClusterAddressCommand.Command,
             new Command("rotate", "Replaces the CA and the certificates of all members, without a restart", RotateAsync)
             {
                 ArgumentsMax = 0,
-                Description = "Existing connection settings keep working. While a rotation is under way, the command only waits for it.",
-                Flags = [Flag.Duration("wait", "time to wait for all members", "1m")],
+                Description = "A connection setting works for five rotations. The command names older ones, and then needs --force.\n"
+                    + "While a rotation is under way, the command only waits for it.",
+                Flags =
+                [
+                    Flag.Switch("force", "confirm that the named connection settings have the current CA"),
+                    Flag.Duration("wait", "time to wait for all members", "1m"),
+                ],
             },
             new Command("show", "Prints the CA's certificate, for --cacert of other clients", ShowAsync)
             {
@@ -33,24 +38,18 @@ internal static class AuthorityCommands
     };
 
     /// <summary>Returns the built-in CA as in a connection setting; null if the cluster has none.</summary>
-    public static async Task<string?> FindTextAsync(Connection connection)
-    {
-        try
-        {
-            var certificate = (await ReadAsync(connection)).Certificate;
-            return certificate.IsEmpty ? null : EndpointAuthority.Encode(certificate.Span);
-        }
-        catch (RpcException error) when (error.StatusCode == StatusCode.Unimplemented)
-        {
-            // etcd, or an earlier release.
-            return null;
-        }
-    }
+    public static async Task<string?> FindTextAsync(Connection connection) =>
+        await connection.FindAuthorityAsync() is { } authority ? EndpointAuthority.Encode(authority.Certificate.Span) : null;
 
     private static async Task<int> RotateAsync(Invocation invocation)
     {
         var connection = invocation.Connection;
-        await connection.CallAsync(static (server, call) => new Trust.TrustClient(server.Calls).RotateAuthorityAsync(new(), call));
+        if (!(await ReadAsync(connection)).IsRotating)
+        {
+            await CheckSettingsAsync(invocation);
+            await connection.CallAsync(static (server, call) => new Trust.TrustClient(server.Calls).RotateAuthorityAsync(new(), call));
+        }
+
         var began = Stopwatch.GetTimestamp();
         while (await ReadAsync(connection) is var state && (state.IsRotating || state.PendingMembers.Count > 0))
         {
@@ -67,8 +66,23 @@ internal static class AuthorityCommands
 
         invocation.Output.Line(
             "All members use the new CA, and reject the old one. Clients trust the old one until you update them: "
-            + "'coordctl context refresh', 'coordctl ca show --setting'.");
+            + "'coordctl context refresh', 'coordctl ca show --setting'. Make a backup, unless a backup worker runs.");
         return ExitCode.Success;
+    }
+
+    private static async Task CheckSettingsAsync(Invocation invocation)
+    {
+        var ending = (await invocation.Connection.ListSettingsAsync()).Where(static setting => setting.EndsWithNextRotation);
+        if (string.Join(", ", ending.Select(static setting => setting.User)) is not [_, ..] users)
+        {
+            return;
+        }
+
+        var problem = $"The connection settings of these users can be too old for this rotation: {users}. So can tokens and copies of "
+            + "ca.pem. Give the settings the suffix from 'coordctl ca show --setting', and run 'coordctl context refresh'.";
+        await Console.Error.WriteLineAsync(invocation.Parsed.Is("force")
+            ? $"warning: {problem}"
+            : throw new CommandException(ExitCode.Error, $"Nothing was changed. {problem} Then repeat the command with --force."));
     }
 
     private static async Task<int> ShowAsync(Invocation invocation)

@@ -68,14 +68,15 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    /// <summary>Returns the members' URLs with the best scheme. Not every client supports unix sockets.</summary>
+    /// <summary>Returns the cluster's URL and the members' URLs with the best scheme. Not every client supports unix sockets.</summary>
     public async Task<IReadOnlyList<string>> ListMemberUrlsAsync()
     {
         var members = await CallAsync(static (server, call) => server.Cluster.MemberListAsync(new(), call));
         var urls = members.Members.Where(static member => !member.IsLearner).SelectMany(static member => member.ClientURLs)
             .DefaultIfEmpty(Servers[0].Calls.Address.OriginalString).Select(EndpointAddress.WithoutUser).Distinct();
         var schemes = urls.GroupBy(static url => url.Split(':')[0]);
-        return [.. schemes.MaxBy(static same => same.Key switch { "https" => 2, "http" => 1, _ => 0 })!];
+        var best = schemes.MaxBy(static same => same.Key switch { "https" => 2, "http" => 1, _ => 0 })!;
+        return [.. await this.FindAuthorityAsync() is { ClusterUrl: [_, ..] cluster } ? best.Prepend(cluster).Distinct() : best];
     }
 
     /// <summary>Sends a call to any server.</summary>

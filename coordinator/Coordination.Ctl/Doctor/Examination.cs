@@ -28,6 +28,9 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
     /// <summary>Gets a value that indicates whether clients need a user; null if that is unknown.</summary>
     public bool? HasUsers { get; init; }
 
+    /// <summary>Gets a value that indicates whether the cluster has backups, and none contains its current built-in CA.</summary>
+    public bool BackupsLackAuthority { get; init; }
+
     /// <summary>Gets a value that indicates whether members join with a token.</summary>
     public bool HasBuiltInCa => Responding.Any(static member => member.Now["coordination_authority_expiry_seconds"]
         .Any(static authority => authority["subject"].Contains("CN=Coordination CA ", StringComparison.Ordinal)));
@@ -65,7 +68,8 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
 
         var hasUsers = ReadHasUsersAsync(connection, listing);
         var workload = await WorkloadState.ReadAsync(new WorkloadSource(connection, listing));
-        return cluster with { Workload = workload, HasUsers = await hasUsers };
+        var lacksAuthority = cluster.HasBuiltInCa && await BackupChecks.ReadLacksAuthorityAsync(connection, listing);
+        return cluster with { Workload = workload, HasUsers = await hasUsers, BackupsLackAuthority = lacksAuthority };
     }
 
     /// <summary>Returns the name of the member with an id from a metric.</summary>

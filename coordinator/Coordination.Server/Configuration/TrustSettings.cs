@@ -1,4 +1,5 @@
 using System.Net;
+using Coordination.Formats;
 using Coordination.Server.Kubernetes;
 using Coordination.Server.Trust;
 using Coordination.Transport.Links;
@@ -22,6 +23,10 @@ internal static class TrustSettings
         "address", SettingForms.OptionalText, null,
         "With --init or --join: IP address or host name of this machine. The name and the URLs follow from it.");
 
+    private static readonly Setting<string?> Cluster = Section.Part(
+        "cluster-address", SettingForms.OptionalText, null,
+        "With --init: DNS name that leads to any member, as HOST or HOST:PORT. Certificates, connection settings and tokens include it.");
+
     private static readonly Setting<TimeSpan> Lifetime = Section.Part(
         "certificate-lifetime", SettingForms.Duration(TimeSpan.FromSeconds(5)), TimeSpan.FromDays(30),
         "With --init or --join: time for which this member's certificate is valid. It is renewed after a third.");
@@ -44,7 +49,7 @@ internal static class TrustSettings
         "With --init or --join: the current addresses of the members, as HOST or HOST:PORT. Needed only if all of them have moved.");
 
     /// <summary>Gets all settings in the order of the help text.</summary>
-    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime, Hosts, Secret, Service, Seeds];
+    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Cluster, Lifetime, Hosts, Secret, Service, Seeds];
 
     /// <summary>Sets the values that follow from these settings, unless they are given.</summary>
     public static void Imply(SettingValues values, ConfigurationReport report)
@@ -54,6 +59,11 @@ internal static class TrustSettings
             if (values.Get(Address) is not null)
             {
                 report.Note($"{values.Describe(Address)} has no effect without --init or --join.");
+            }
+
+            if (values.Get(Cluster) is not null)
+            {
+                report.Note($"{values.Describe(Cluster)} has no effect without --init.");
             }
 
             foreach (var list in new[] { Hosts, Seeds }.Where(list => values.Get(list).Count > 0))
@@ -105,6 +115,7 @@ internal static class TrustSettings
             Trust = new TrustOptions(values.Get(Join)?.Trim(), values.Get(Lifetime), FindPod(values))
             {
                 Hosts = [.. values.Get(Hosts).Where(IsHost).Select(static host => new UriBuilder(Uri.UriSchemeHttps, host).Uri.IdnHost)],
+                ClusterUrl = FindClusterUrl(values),
             },
             ClientTls = options.ClientTls with { CertificateFile = folder.MemberFile, KeyFile = folder.MemberFile },
             PeerSeeds = [.. values.Get(Seeds).Select(FindSeed).OfType<Uri>()],
@@ -127,6 +138,8 @@ internal static class TrustSettings
         : values.IsGiven(Join) && (values.Get(Join) ?? values.Get(Address)) is not null ? Join
         : (values.Get(Secret) ?? values.Get(Service)) is not null ? Secret
         : null;
+
+    private static string? FindClusterUrl(SettingValues values) => ClusterAddress.FindUrl(values.Get(Cluster)?.Trim() ?? "");
 
     private static PodOptions? FindPod(SettingValues values) =>
         values.Get(Secret)?.Trim() is { } secret && secret.Split('/') is [[_, ..], [_, ..]]
@@ -168,6 +181,7 @@ internal static class TrustSettings
             (values.Get(Seeds).Any(static seed => FindSeed(seed) is null), "needs HOST or HOST:PORT in --peer-seeds, without a scheme"),
             (values.Get(Lifetime) > TimeSpan.FromDays(3660), "allows a --certificate-lifetime of at most ten years"),
             (!values.Get(Hosts).All(IsHost), "needs host names or IP addresses in --certificate-hosts, without a scheme, port or wildcard"),
+            (values.Get(Cluster) is not null && FindClusterUrl(values) is null, $"needs --cluster-address as {ClusterAddress.Form}"),
         ];
 
         // Without the value, which can be a token.

@@ -84,6 +84,7 @@ internal static class NodeServices
         services.GetRequiredService<SpaceMetrics>();
         StartPartitions(services, foundation);
         services.GetService<AuthorityKeeper>();
+        services.GetService<SettingKeeper>();
         services.GetService<LearnerKeeper>();
         services.GetService<SecretPublisher>();
         services.GetRequiredService<IServiceAccounts>();
@@ -322,6 +323,7 @@ internal static class NodeServices
             services.AddSingleton(certificate);
             services.AddSingleton<FirstStart>();
             services.AddSingleton<AuthorityKeeper>();
+            services.AddSingleton<SettingKeeper>();
             services.AddSingleton<LearnerKeeper>();
         }
 

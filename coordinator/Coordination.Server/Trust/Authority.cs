@@ -31,6 +31,12 @@ internal sealed record Authority(long Version, byte[] Key, byte[] Root, byte[]? 
     /// <summary>Gets the certificates that members trust, in PEM format.</summary>
     public string TrustedPem => PemOf(Previous is null ? [Root] : [Root, Previous]);
 
+    /// <summary>Gets the number of rotations that have begun. Each has two versions.</summary>
+    public long Generation => Version / 2;
+
+    /// <summary>Gets the generation of the oldest root that still verifies the members.</summary>
+    public long OldestGeneration => Generation - Links.Count;
+
     public static Authority Create()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -5,8 +5,8 @@ using Coordination.Replication;
 namespace Coordination.Server.Trust;
 
 /// <summary>
-/// Copies the CA from the cluster's metadata to this member's disk, and records that there. When all members have the new root of a
-/// rotation, it ends the trust in the old one. Runs on every member from its creation until it is disposed.
+/// Copies the CA and the cluster's URL from the metadata to this member's disk, and records that there. When all members have the new
+/// root of a rotation, it ends the trust in the old one. Runs on every member from its creation until it is disposed.
 /// </summary>
 internal sealed class AuthorityKeeper : IAsyncDisposable
 {
@@ -35,7 +35,7 @@ internal sealed class AuthorityKeeper : IAsyncDisposable
         {
             await _home.Metadata.WaitForChangeAsync(known.Version, stopping);
         }
-        else if (!_certificate.TryRenew(stored))
+        else if (!_certificate.TryRenew((stored, TrustRows.FindClusterUrl(known))))
         {
             await Task.Delay(DiskPause, _time, stopping);
         }

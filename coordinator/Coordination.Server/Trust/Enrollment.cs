@@ -43,6 +43,11 @@ internal static class Enrollment
                 }
 
                 EnsureAuthority(folder, path, isRestored);
+                if (isRestored && trust.ClusterUrl is not null)
+                {
+                    folder.WriteClusterUrl(trust.ClusterUrl);
+                }
+
                 return options;
             }
 
@@ -151,7 +156,7 @@ internal static class Enrollment
                 + $"Check --data-dir. {Advice}");
         }
 
-        Begin(path, Authority.Create());
+        Begin(path, Authority.Create(), options.Trust?.ClusterUrl);
 
         // The token makes the id of the cluster unique.
         return options with { InitialClusterToken = $"{Guid.NewGuid()}" };
@@ -161,15 +166,17 @@ internal static class Enrollment
         NodeOptions options, string path, JoinClient client, PeerProbe probe, CancellationToken cancellationToken)
     {
         var joined = await client.JoinAsync(probe.Proof, cancellationToken);
-        Begin(path, Authority.Parse(joined.Authority.Span));
+        Begin(path, Authority.Parse(joined.Authority.Span), joined.ClusterUrl);
         var members = joined.PeerUrls.ToDictionary(static url => url, static IReadOnlyList<Uri> (url) => [new Uri(url)]);
         members[options.Name] = options.InitialAdvertisePeerUrls;
         return options with { InitialClusterState = InitialClusterState.Existing, InitialCluster = members };
     }
 
-    private static void Begin(string path, Authority authority)
+    private static void Begin(string path, Authority authority, string? clusterUrl)
     {
         File.Delete(Path.Combine(path, IdentityFile.FileName));
-        new TrustFolder(path).Write(authority);
+        var folder = new TrustFolder(path);
+        folder.WriteClusterUrl(clusterUrl);
+        folder.Write(authority);
     }
 }

@@ -14,7 +14,8 @@ namespace Coordination.Server.Trust;
 /// Secures a new or restored cluster before its client port opens. One write stores the CA, the user root and the first join tokens, and
 /// enables users. The secrets are saved before it, and a start that was interrupted creates new ones.
 /// </summary>
-internal sealed class FirstStart(NodeOptions options, MemberCertificate certificate, PartitionReplica home, Passwords passwords)
+internal sealed partial class FirstStart(
+    NodeOptions options, MemberCertificate certificate, PartitionReplica home, Passwords passwords, ILogger<FirstStart> logger)
 {
     private const int PasswordDigits = 40;
     private static readonly TimeSpan TokenLifetime = TimeSpan.FromDays(1);
@@ -29,13 +30,19 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
         var known = home.Metadata.Current;
         if (known.Rows.ContainsKey(UserDirectory.AuthorityRow))
         {
+            if (options.Trust?.ClusterUrl is { } given && given != TrustRows.FindClusterUrl(known))
+            {
+                LogAddressIgnored(given);
+            }
+
             return;
         }
 
         var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
         var password = RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
         var pod = options.Trust?.Pod;
-        var urls = (pod is null ? options.AdvertiseClientUrls : [pod.Service]).Select(static url => url.OriginalString).ToList();
+        var own = options.AdvertiseClientUrls.Select(static url => url.OriginalString);
+        string[] urls = pod is null ? [.. own.Prepend(certificate.ClusterUrl).OfType<string>().Distinct()] : [pod.Service.OriginalString];
         var token = JoinToken.Create(urls, certificate.Authority.Root, isForProxies: false);
 
         // Proxies in pods sign in with their service account.
@@ -46,7 +53,7 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
         await WriteAsync(
         [
             TrustRows.Write(known, certificate.Authority), .. tokens.Select(each => TrustRows.Write(each, expires)),
-            .. EnableUsers(known, await passwords.HashAsync(password)),
+            TrustRows.WriteClusterUrl(certificate.ClusterUrl), .. EnableUsers(known, await passwords.HashAsync(password)),
         ]);
         if (pod is not null)
         {
@@ -103,4 +110,7 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
             throw new NodeStartException($"Users could not be enabled: {refusal.Message}. Start this member again.", refusal);
         }
     }
+
+    [LoggerMessage(8720, LogLevel.Warning, "ignoring --cluster-address ({Url}) in an existing cluster; set it with 'coordctl ca address'")]
+    private partial void LogAddressIgnored(string url);
 }

@@ -52,6 +52,7 @@ internal sealed class JoinService(
         return new JoinResponse
         {
             Authority = ByteString.CopyFrom(TrustRows.FindAuthority(known)!.Serialize()),
+            ClusterUrl = TrustRows.FindClusterUrl(known) ?? "",
             PeerUrls = { added.Members.Where(static member => member.ClientURLs.Count > 0).SelectMany(static member => member.PeerURLs) },
         };
     }

@@ -18,7 +18,8 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly BackgroundTask _renewal;
     private volatile Authority _authority;
-    private (long Version, DateTimeOffset Time) _issued;
+    private volatile string? _clusterUrl;
+    private (long Version, string? ClusterUrl, DateTimeOffset Time) _issued;
     private bool _hasFailed;
 
     /// <exception cref="NodeStartException">The CA cannot be read.</exception>
@@ -28,6 +29,7 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
         var urls = options.AdvertiseClientUrls.Concat(options.InitialAdvertisePeerUrls).Concat(trust.Pod is { } pod ? [pod.Service] : []);
         _hosts = [.. urls.Select(static url => url.IdnHost).Union([.. trust.Hosts, "localhost", "127.0.0.1"])];
         _authority = _folder.ReadAuthority();
+        _clusterUrl = _folder.FindClusterUrl();
         TryRenew();
         _renewal = BackgroundTask.Start("renewing the certificate", RenewLaterAsync, _time, logger);
     }
@@ -35,15 +37,18 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
     /// <summary>Gets the CA on this member's disk.</summary>
     public Authority Authority => _authority;
 
-    /// <summary>Stores a CA if it is newer, and renews the certificate if that is due. Returns whether the files are up to date.</summary>
+    /// <summary>Gets the cluster's URL on this member's disk; null for none.</summary>
+    public string? ClusterUrl => _clusterUrl;
+
+    /// <summary>Stores the cluster's CA and URL, and renews the certificate when due. Returns whether the files are current.</summary>
     /// <remarks>A member with a full disk starts and runs with its previous certificate.</remarks>
-    public bool TryRenew(Authority? authority = null)
+    public bool TryRenew((Authority Authority, string? Url)? cluster = null)
     {
         try
         {
             lock (_lock)
             {
-                RenewLocked(authority);
+                RenewLocked(cluster?.Authority, cluster is { } given ? given.Url : _clusterUrl);
             }
 
             Volatile.Write(ref _hasFailed, false);
@@ -69,7 +74,7 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
         TryRenew();
     }
 
-    private void RenewLocked(Authority? authority)
+    private void RenewLocked(Authority? authority, string? url)
     {
         if (authority?.Version > _authority.Version)
         {
@@ -77,13 +82,21 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
             _authority = authority;
         }
 
+        if (url != _clusterUrl)
+        {
+            _folder.WriteClusterUrl(url);
+            _clusterUrl = url;
+        }
+
         // A clock that was set back also needs a new certificate.
         var now = _time.GetUtcNow();
-        if (_issued.Version != _authority.Version || now < _issued.Time || now >= _issued.Time + (_lifetime / 3))
+        if (_issued.Version != _authority.Version || _issued.ClusterUrl != url
+            || now < _issued.Time || now >= _issued.Time + (_lifetime / 3))
         {
+            var hosts = url is null ? _hosts : _hosts.Union([new Uri(url).IdnHost]);
             _folder.Write(_folder.TrustedFile, _authority.TrustedPem);
-            _folder.Write(_folder.MemberFile, _authority.Issue(_hosts, now, _lifetime));
-            _issued = (_authority.Version, now);
+            _folder.Write(_folder.MemberFile, _authority.Issue(hosts, now, _lifetime));
+            _issued = (_authority.Version, url, now);
         }
     }
 

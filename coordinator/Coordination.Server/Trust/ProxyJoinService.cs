@@ -25,7 +25,7 @@ internal sealed class ProxyJoinService(UserDirectory directory, ClusterMembers m
         var first = await directory.ReadAsync();
         tokens.Check(first, request.Id, request.Secret.Span, isForProxies: true);
         await directory.ChangeWithoutUserAsync(known => [.. AddApplication(known), .. AddProxy(known, request.User)]);
-        return new JoinProxyResponse { ClientUrls = { members.Read(first).SelectMany(static member => member.EndpointUrls) } };
+        return new JoinProxyResponse { ClientUrls = { TrustRows.GetClientUrls(first, members.Read(first)) } };
     }
 
     private static MetadataWrite[] AddApplication(MetadataSnapshot known)

@@ -1,4 +1,5 @@
 using System.Text;
+using Coordination.Formats;
 using Coordination.Storage.Files;
 
 namespace Coordination.Server.Trust;
@@ -6,10 +7,10 @@ namespace Coordination.Server.Trust;
 /// <summary>The folder <c>pki</c> of a data directory. Only its owner can read the files.</summary>
 internal sealed class TrustFolder(string dataDirectory)
 {
-    private readonly string _path = Path.Combine(dataDirectory, "pki");
+    private readonly string _path = Path.Combine(dataDirectory, TrustFiles.Folder);
 
     /// <summary>Gets the file with the CA and its key, from which the member derives its certificates.</summary>
-    public string AuthorityFile => Path.Combine(_path, "authority");
+    public string AuthorityFile => Path.Combine(_path, TrustFiles.Authority);
 
     /// <summary>Gets the file with the trusted roots.</summary>
     public string TrustedFile => Path.Combine(_path, "ca.pem");
@@ -27,6 +28,24 @@ internal sealed class TrustFolder(string dataDirectory)
     public string RootFile => Path.Combine(_path, "root-endpoints");
 
     public bool HasAuthority => File.Exists(AuthorityFile);
+
+    private string ClusterUrlFile => Path.Combine(_path, TrustFiles.ClusterUrl);
+
+    /// <summary>Returns the cluster's URL; null if it has none. The cluster's metadata repairs a damaged file.</summary>
+    /// <exception cref="NodeStartException">The file cannot be read.</exception>
+    public string? FindClusterUrl()
+    {
+        try
+        {
+            return File.Exists(ClusterUrlFile) ? ClusterAddress.FindUrl(File.ReadAllText(ClusterUrlFile).Trim().Split("//")[^1]) : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException($"{ClusterUrlFile} cannot be read: {failure.Message} Check its permissions.", failure);
+        }
+    }
+
+    public void WriteClusterUrl(string? url) => Write(ClusterUrlFile, $"{url}\n");
 
     /// <exception cref="NodeStartException">The file cannot be used.</exception>
     public Authority ReadAuthority()

@@ -17,6 +17,9 @@ internal sealed class TrustMethods(TrustService service, JoinService joins, Prox
         methods.Unary("RotateAuthority", RotateAuthorityRequest.Parser, RotateAuthorityResponse.Parser, service.RotateAsync);
         methods.Unary(
             "GetAuthority", GetAuthorityRequest.Parser, GetAuthorityResponse.Parser, MethodAccess.User, service.GetAuthorityAsync);
+        methods.Unary("ExportAuthority", ExportAuthorityRequest.Parser, ExportAuthorityResponse.Parser, service.ExportAsync);
+        methods.Unary("SetClusterAddress", SetClusterAddressRequest.Parser, SetClusterAddressResponse.Parser, service.SetAddressAsync);
+        methods.Unary("ListSettings", ListSettingsRequest.Parser, ListSettingsResponse.Parser, service.ListSettingsAsync);
         methods.SignIn("Join", JoinRequest.Parser, JoinResponse.Parser, joins.JoinAsync);
         methods.SignIn("JoinProxy", JoinProxyRequest.Parser, JoinProxyResponse.Parser, proxies.JoinAsync);
     }

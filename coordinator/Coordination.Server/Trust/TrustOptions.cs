@@ -11,6 +11,9 @@ internal sealed record TrustOptions(string? Join, TimeSpan CertificateLifetime, 
     /// <summary>Gets the hosts of the certificate beyond those of the member's URLs.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
+    /// <summary>Gets the URL of <c>--cluster-address</c>. It applies only when the cluster is created or restored.</summary>
+    public string? ClusterUrl { get; init; }
+
     /// <summary>Leaves the token out.</summary>
     public override string ToString() => Pod?.Secret ?? (Join is null ? "init" : "join");
 }

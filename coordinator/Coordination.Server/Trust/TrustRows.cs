@@ -1,20 +1,23 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using Coordination.Api.Access;
 using Coordination.StateMachine.Metadata;
 using Coordination.Tokens;
+using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Trust;
 
 /// <summary>
-/// The rows of the cluster's metadata with the CA and the join tokens. Ranges, watches and the snapshots of clients contain no such rows.
-/// Their keys and values are part of the disk format.
+/// The rows of the cluster's metadata with the CA, the cluster's URL and the join tokens. Ranges, watches and the snapshots of clients
+/// contain no such rows. Their keys and values are part of the disk format.
 /// </summary>
 internal static class TrustRows
 {
     private const string TokensBegin = "trust/tokens/";
     private const string MembersBegin = "trust/members/";
+    private const string ClusterUrlKey = "trust/url";
 
     public static Authority? FindAuthority(MetadataSnapshot known) =>
         known.Rows.TryGetValue(UserDirectory.AuthorityRow, out var row) ? Authority.Parse(row.Value.Span) : null;
@@ -26,6 +29,17 @@ internal static class TrustRows
             ? MetadataCondition.AtVersion(row.Version)
             : MetadataCondition.Absent,
         authority.Serialize());
+
+    public static string? FindClusterUrl(MetadataSnapshot known) =>
+        known.Rows.TryGetValue(ClusterUrlKey, out var row) ? Encoding.UTF8.GetString(row.Value.Span) : null;
+
+    public static MetadataWrite WriteClusterUrl(string? url) => url is null
+        ? new MetadataWrite(ClusterUrlKey, MetadataCondition.None, null)
+        : new MetadataWrite(ClusterUrlKey, MetadataCondition.None, Encoding.UTF8.GetBytes(url));
+
+    /// <summary>Returns the URLs for a token or a setting. The cluster's URL is first, because it outlasts the members.</summary>
+    public static string[] GetClientUrls(MetadataSnapshot known, IEnumerable<ClusterMember> members) =>
+        [.. members.SelectMany(static member => member.EndpointUrls).Prepend(FindClusterUrl(known)).OfType<string>().Distinct()];
 
     /// <summary>Returns the version of the CA that a member has stored and uses. Every member has at least the first.</summary>
     public static long GetVersion(MetadataSnapshot known, ulong member) =>

@@ -1,8 +1,10 @@
 using Coordination.Api.Access;
+using Coordination.Formats;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.V1;
 using Coordination.Replication;
+using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Metadata;
 using Coordination.Tokens;
 using Google.Protobuf;
@@ -10,7 +12,7 @@ using Grpc.Core;
 
 namespace Coordination.Server.Trust;
 
-/// <summary>The methods of the Trust service for users. No response contains the CA's key. Thread-safe.</summary>
+/// <summary>The methods of the Trust service for users. Only an export contains the CA's key. Thread-safe.</summary>
 internal sealed class TrustService(UserDirectory directory, PartitionReplica home, ClusterMembers members, TimeProvider time)
 {
     private const int TokensMax = 100;
@@ -32,8 +34,7 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         }
 
         var expires = now.AddSeconds(request.TtlSeconds);
-        var token = JoinToken.Create(
-            members.Read(known).SelectMany(static member => member.EndpointUrls), authority.Root, request.IsForProxies);
+        var token = JoinToken.Create(TrustRows.GetClientUrls(known, members.Read(known)), authority.Root, request.IsForProxies);
         return await home.Metadata.WriteAsync([TrustRows.Write(token, expires), .. tokens[false].Select(TrustRows.DeleteToken)])
             ? new CreateJoinTokenResponse { Info = Describe((token.Id, expires, token.IsForProxies)), Token = token.Format() }
             : throw Refuse(StatusCode.Aborted, "another token has the same id; try again");
@@ -65,6 +66,8 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         {
             Certificate = ByteString.CopyFrom(authority.Root),
             IsRotating = authority.Previous is not null,
+            ClusterUrl = TrustRows.FindClusterUrl(known) ?? "",
+            UsersRevision = AccessRows.GetStatus(known).Revision,
             PendingMembers =
             {
                 from member in members.Read(known)
@@ -85,8 +88,47 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         return new RotateAuthorityResponse();
     }
 
+    public async ValueTask<ExportAuthorityResponse> ExportAsync(ExportAuthorityRequest request, Caller caller)
+    {
+        var known = await directory.ReadAsync();
+        caller.CheckBackup();
+        var authority = RequireAuthority(known);
+        return new ExportAuthorityResponse
+        {
+            Authority = ByteString.CopyFrom(authority.Serialize()),
+            Certificate = ByteString.CopyFrom(authority.Root),
+            ClusterUrl = TrustRows.FindClusterUrl(known) ?? "",
+        };
+    }
+
+    public async ValueTask<SetClusterAddressResponse> SetAddressAsync(SetClusterAddressRequest request, Caller caller)
+    {
+        await ReadAsRootAsync(caller);
+        var url = request.Address.Length == 0 ? null : ClusterAddress.FindUrl(request.Address)
+            ?? throw Refuse(StatusCode.InvalidArgument, $"the address must be {ClusterAddress.Form}");
+        await home.Metadata.WriteAsync([TrustRows.WriteClusterUrl(url)]);
+        return new SetClusterAddressResponse();
+    }
+
+    public async ValueTask<ListSettingsResponse> ListSettingsAsync(ListSettingsRequest request, Caller caller)
+    {
+        var (known, authority) = await ReadAsRootAsync(caller);
+        var (all, clusterUrl) = (members.Read(known), TrustRows.FindClusterUrl(known));
+        var settings = IssuedSetting.GetAll(known, authority, all).Select(setting => new SettingInfo
+        {
+            User = setting.User,
+            Seeds = { from member in all where !member.IsDraining && member.EndpointUrls.Intersect(setting.Urls).Any() select member.Id },
+            HasClusterUrl = setting.Urls.Contains(clusterUrl),
+            EndsWithNextRotation = authority.Generation - setting.Generation >= Authority.LinksMax,
+        });
+        return new ListSettingsResponse { Settings = { settings } };
+    }
+
     private static JoinTokenInfo Describe((string Id, DateTimeOffset Expires, bool IsForProxies) token) =>
         new() { Id = token.Id, Expires = token.Expires.ToUnixTimeSeconds(), IsForProxies = token.IsForProxies };
+
+    private static Authority RequireAuthority(MetadataSnapshot known) => TrustRows.FindAuthority(known)
+        ?? throw Refuse(StatusCode.FailedPrecondition, "this cluster has no built-in CA, because it was not created with --init");
 
     private static RpcException Refuse(StatusCode code, string reason) => new(new Status(code, $"coordination: {reason}"));
 
@@ -94,7 +136,6 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
     private async Task<(MetadataSnapshot Known, Authority Authority)> ReadAsRootAsync(Caller caller)
     {
         var known = await directory.ReadAsync(caller);
-        return (known, TrustRows.FindAuthority(known)
-            ?? throw Refuse(StatusCode.FailedPrecondition, "this cluster has no built-in CA, because it was not created with --init"));
+        return (known, RequireAuthority(known));
     }
 }

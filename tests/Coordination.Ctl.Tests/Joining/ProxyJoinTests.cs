@@ -99,7 +99,7 @@ public sealed class ProxyJoinTests : IAsyncDisposable
         // A connection setting works for five rotations.
         for (var rotation = 0; rotation < 6; rotation++)
         {
-            await _site.RunAsync("ca", "rotate");
+            await _site.RunAsync("ca", "rotate", "--force");
             await _site.RunAsync("context", "refresh");
         }
 

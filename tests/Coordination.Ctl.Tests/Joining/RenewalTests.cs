@@ -57,7 +57,7 @@ public sealed class RenewalTests : IAsyncDisposable
         await _site.WaitForVotersAsync(4);
 
         await _site.RunAsync("context", "refresh");
-        await _site.RunAsync("ca", "rotate");
+        await _site.RunAsync("ca", "rotate", "--force");
         await _site.RunAsync("put", "a", "1");
     }
 

@@ -11,7 +11,7 @@ public sealed class SettingsTests
     [Fact]
     public void Only_settings_that_make_an_option_together_have_a_default_of_their_own() => Assert.Equal(
         [
-            "data-dir", "listen-client-http-urls", "initial-cluster", "init", "join", "address", "certificate-lifetime",
+            "data-dir", "listen-client-http-urls", "initial-cluster", "init", "join", "address", "cluster-address", "certificate-lifetime",
             "certificate-hosts", "kubernetes-secret", "kubernetes-service", "peer-seeds", "feature-gates", "auto-compaction-mode",
             "auto-compaction-retention", "enable-log-rotation", "log-rotation-config-json", "enable-distributed-tracing",
         ],

@@ -42,6 +42,10 @@ public sealed class TrustFormatTests
             "15ad01", Describe(TrustRows.Write(token with { IsForProxies = true }, DateTimeOffset.UnixEpoch)), StringComparison.Ordinal);
         Assert.Equal("trust/members/00000000000000ab 0000000000000003", Describe(TrustRows.WriteVersion(0xab, 3)));
         Assert.Equal("trust/authority", TrustRows.Write(MetadataSnapshot.Empty, Parse(Golden)).Key);
+        Assert.Equal("trust/url 61", Describe(TrustRows.WriteClusterUrl("a")));
+        Assert.Equal(
+            "trust/settings/shop 320a610a62",
+            Describe(Assert.Single(IssuedSetting.GetWrites(MetadataSnapshot.Empty, [new IssuedSetting("shop", 2, ["a", "b"])]))));
 
         static string Describe(MetadataWrite row) => $"{row.Key} {Convert.ToHexStringLower(row.Value!.Value.Span)}";
     }

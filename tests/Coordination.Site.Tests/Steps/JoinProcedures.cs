@@ -51,8 +51,10 @@ internal static class JoinProcedures
         var first = machines[0];
         first.ClusterFlags = [$"--initial-cluster={first.Name}={first.PeerUrl}"];
         await site.Operator.Run([.. command, .. first.Identity]);
+
+        // Snapshots and the backups of 0.3.0 have no CA, and a rotation can be newer than the last backup.
         Directory.CreateDirectory(first.TrustFolder);
-        File.Copy(SavedAuthority(site), $"{first.TrustFolder}/authority");
+        File.Copy(SavedAuthority(site), $"{first.TrustFolder}/authority", overwrite: true);
         beforeStart();
         first.ClusterFlags = ["--init"];
         first.Start();

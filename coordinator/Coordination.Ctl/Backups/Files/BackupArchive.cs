@@ -62,6 +62,30 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
         });
     }
 
+    /// <summary>Stores a small secret. It is encrypted in memory, so no temporary file has it. The archive must have a key.</summary>
+    public async Task WriteSecretAsync(BackupFile file, byte[] secret, CancellationToken cancellationToken)
+    {
+        using var content = new MemoryStream();
+        await content.WriteAsync(secret, cancellationToken);
+        cipher!.Encrypt(content, file.Name);
+        using var scratch = new ScratchFolder();
+        var path = scratch.NewPath();
+        await File.WriteAllBytesAsync(path, content.ToArray(), cancellationToken);
+        await place.UploadAsync(path, file.Name, cancellationToken);
+    }
+
+    /// <summary>Fetches a secret, and decrypts it in memory. The archive must have a key.</summary>
+    /// <exception cref="CommandException">The key is wrong, or the file is damaged.</exception>
+    public async Task<byte[]> ReadSecretAsync(BackupFile file, CancellationToken cancellationToken)
+    {
+        using var content = new MemoryStream(await DownloadAsync(file, cancellationToken));
+        return Explain(file, () =>
+        {
+            cipher!.Decrypt(content, file.Name);
+            return content.ToArray();
+        });
+    }
+
     /// <summary>Runs a reader of a file's content.</summary>
     /// <exception cref="CommandException">The reader found damage.</exception>
     public T Explain<T>(BackupFile file, Func<T> read)
@@ -119,6 +143,12 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
 
     private async Task<T> ReadAsync<T>(BackupFile file, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
+        var content = await DownloadAsync(file, cancellationToken);
+        return Explain(file, () => JsonSerializer.Deserialize(content, type) ?? throw new InvalidDataException("it is empty"));
+    }
+
+    private async Task<byte[]> DownloadAsync(BackupFile file, CancellationToken cancellationToken)
+    {
         var content = new byte[DocumentBytesMax];
         using var target = new MemoryStream(content);
         try
@@ -127,10 +157,9 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
         }
         catch (NotSupportedException)
         {
-            throw new CommandException(ExitCode.Error, $"{Address}/{file.Name} cannot be used: it is too large for a description.");
+            throw new CommandException(ExitCode.Error, $"{Address}/{file.Name} cannot be used: it is too large.");
         }
 
-        return Explain(file, () =>
-            JsonSerializer.Deserialize(content.AsSpan(0, (int)target.Position), type) ?? throw new InvalidDataException("it is empty"));
+        return content[..(int)target.Position];
     }
 }

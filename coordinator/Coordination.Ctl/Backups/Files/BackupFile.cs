@@ -20,6 +20,9 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
     public static BackupFile Description(DateTime backup) =>
         new($"{BackupTime.ToName(backup)}.json", BackupFileKind.Description, backup, backup);
 
+    public static BackupFile Authority(DateTime backup) =>
+        new($"{BackupTime.ToName(backup)}.ca{Encrypted}", BackupFileKind.Authority, backup, backup);
+
     public static BackupFile Gap(DateTime backup) => new($"{BackupTime.ToName(backup)}.gap", BackupFileKind.Gap, backup, backup);
 
     /// <summary>Reads a name; null if it is the name of a file that does not belong to backups.</summary>
@@ -37,6 +40,7 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
             : changes.Success ? BackupFileKind.Changes
             : name.EndsWith(".json", StringComparison.Ordinal) ? BackupFileKind.Description
             : name.EndsWith(".gap", StringComparison.Ordinal) ? BackupFileKind.Gap
+            : name == Authority(backup).Name ? BackupFileKind.Authority
             : BackupFileKind.Snapshot;
         return new BackupFile(name, kind, backup, time);
     }
@@ -52,6 +56,6 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
         $"{BackupTime.ToName(Backup)}.{BackupTime.ToName(time)}.changes{(IsEncrypted ? Encrypted : "")}",
         BackupFileKind.Changes, Backup, time);
 
-    [GeneratedRegex(@"^(?<backup>[0-9T.]{19}Z)\.(json|gap|(db|(?<time>[0-9T.]{19}Z)\.changes)(\.enc)?)(\.part)?\z")]
+    [GeneratedRegex(@"^(?<backup>[0-9T.]{19}Z)\.(json|gap|ca\.enc|(db|(?<time>[0-9T.]{19}Z)\.changes)(\.enc)?)(\.part)?\z")]
     private static partial Regex Pattern();
 }

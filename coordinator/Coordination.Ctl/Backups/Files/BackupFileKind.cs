@@ -15,6 +15,9 @@ internal enum BackupFileKind
     /// <summary>The reason why the changes of a backup end, or why no backup follows it. Only people read it.</summary>
     Gap,
 
+    /// <summary>An <see cref="AuthorityFile"/>.</summary>
+    Authority,
+
     /// <summary>The rest of an interrupted upload.</summary>
     Unfinished,
 }

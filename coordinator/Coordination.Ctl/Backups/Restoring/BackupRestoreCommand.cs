@@ -15,8 +15,13 @@ internal static class BackupRestoreCommand
     {
         Arguments = "<place>",
         ArgumentsMax = 1,
-        Description = "Run the command for each member, with the same --at and --initial-cluster.",
-        Flags = [.. RestorePoint.Flags, .. SnapshotRestoreCommand.NodeFlags, BumpRevision],
+        Description = "Run the command for each member, with the same --at and --initial-cluster.\n"
+            + "With the built-in CA, restore one member with --address, and start it with --init. The other members join it.",
+        Flags =
+        [
+            .. RestorePoint.Flags, .. SnapshotRestoreCommand.NodeFlags, BumpRevision, RestoredAuthority.NewAuthority,
+            Flag.Text("address", "with the built-in CA: the --address of the member; its name and peer URL follow from it"),
+        ],
     };
 
     /// <summary>Reads the settings of a new member. The path of the snapshot is still empty.</summary>
@@ -41,7 +46,7 @@ internal static class BackupRestoreCommand
 
     private static async Task<int> RunAsync(Invocation invocation)
     {
-        var request = ReadRequest(invocation.Parsed);
+        var request = ReadRequest(ApplyAddress(invocation.Parsed));
         using var point = await RestorePoint.FindAsync(invocation.Parsed);
 
         // Members that begin with different data would never notice it.
@@ -51,9 +56,49 @@ internal static class BackupRestoreCommand
                 $"all members must restore the same state; for the newest one, give --at={point.Time} to each of them");
         }
 
-        SnapshotRestoreCommand.Restore(request with { Path = await point.WriteSnapshotAsync() });
+        request = request with { Path = await point.WriteSnapshotAsync() };
+        var wantsAuthority = !invocation.Parsed.Is(RestoredAuthority.NewAuthority.Name);
+        var authority = wantsAuthority ? await point.FindAuthorityAsync() : null;
+        if (authority is not null && request.Identity.Members is [var only]
+            && only.PeerUrls.All(static url => url.StartsWith("https://", StringComparison.Ordinal)))
+        {
+            SnapshotRestoreCommand.Restore(request with { AddFiles = directory => RestoredAuthority.Write(authority, directory) });
+            invocation.Output.Line("The built-in CA is restored. Start this member with --init, and let the other members join it.");
+        }
+        else
+        {
+            SnapshotRestoreCommand.Restore(request);
+            if (authority is not null || (wantsAuthority && invocation.Parsed.Has("address")))
+            {
+                await Console.Error.WriteLineAsync(
+                    "warning: the built-in CA is not restored, so existing applications and proxies will reject the members. "
+                    + (authority is null
+                        ? "The backup lacks it. If you have the file pki/authority of an old member, copy it into the new directory."
+                        : "To keep the CA, restore only one member, with --address."));
+            }
+        }
+
         invocation.Output.Line(SnapshotRestoreCommand.OldMembersAdvice);
         invocation.Output.Line($"It has the state of {point.Time}.");
         return ExitCode.Success;
+    }
+
+    /// <summary>Derives the defaults from <c>--address</c> as the server does.</summary>
+    private static ParsedArguments ApplyAddress(ParsedArguments parsed)
+    {
+        if (!parsed.Has("address"))
+        {
+            return parsed;
+        }
+
+        var address = parsed.Text("address");
+        var host = Uri.CheckHostName(address) != UriHostNameType.Unknown && !address.Contains("]:", StringComparison.Ordinal)
+            ? new UriBuilder(Uri.UriSchemeHttps, address).Uri.Host
+            : throw CommandException.BadArguments("--address must be one IP address or host name, without a scheme or port");
+        var values = new Dictionary<string, string>(parsed.Values);
+        values.TryAdd("name", host);
+        values.TryAdd("initial-advertise-peer-urls", $"https://{host}:2380");
+        values.TryAdd("initial-cluster", "");
+        return parsed with { Values = values };
     }
 }

@@ -1,6 +1,7 @@
 using Coordination.Ctl.Backups.Files;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Maintenance;
+using Coordination.Protocol.V1;
 using Coordination.Snapshots;
 
 namespace Coordination.Ctl.Backups.Restoring;
@@ -64,6 +65,9 @@ internal sealed class RestorePoint : IDisposable
             throw;
         }
     }
+
+    /// <inheritdoc cref="RestoredAuthority.FindAsync"/>
+    public Task<ExportAuthorityResponse?> FindAuthorityAsync() => RestoredAuthority.FindAsync(_archive, _last.Backup);
 
     /// <summary>Returns the path of a temporary snapshot with the state.</summary>
     /// <exception cref="CommandException">A file is damaged, or the key is missing or wrong.</exception>

@@ -85,6 +85,9 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
         using var connection = connect();
         var comparison = await BackupComparison.BeginAsync(connection, SilenceMax);
         var origin = await CheckOriginAsync(connection, comparison, files, cancellationToken);
+
+        // Read before the snapshot, so that the worker notices every change of users that the snapshot lacks.
+        var trust = await connection.FindAuthorityAsync();
         var path = scratch.NewPath();
         var time = await ReceiveAsync(connection, path, cancellationToken);
         var bytes = new FileInfo(path).Length;
@@ -106,10 +109,11 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
             // The snapshot of several partitions does not have their revisions. Changes that it has already are repeated in a restore.
             var revisions = comparison.Layout.IsSplit ? comparison.Revisions : new() { [0] = store.Revision };
             var position = IsContinued
-                ? new SavedPosition(file, comparison.History.Header.ClusterId, comparison.Layout, revisions, store.CreateTrial())
+                ? new SavedPosition(file, comparison.History.Header.ClusterId, comparison.Layout, revisions, store.CreateTrial(), trust)
                 : null;
             var good = new BackupDescription(
-                time, store.Revision, store.KeyCount, bytes, archive.IsEncrypted, archive.Address, Environment.MachineName, origin);
+                time, store.Revision, store.KeyCount, bytes, archive.IsEncrypted, archive.Address, Environment.MachineName, origin,
+                trust is null ? null : await AuthorityFile.TrySaveAsync(archive, time, later, cancellationToken));
 
             // The place can have the description even if its upload fails, so the snapshot stays from here on.
             isGood = true;

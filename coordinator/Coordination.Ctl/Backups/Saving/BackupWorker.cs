@@ -26,7 +26,7 @@ internal sealed class BackupWorker(
     /// <summary>The number of failures in a row after which the leader lets another process try.</summary>
     private const int FailuresMax = 3;
 
-    /// <summary>The number of backups in one interval if compactions keep removing changes before they are saved.</summary>
+    /// <summary>The number of backups in one interval if users keep changing, or compactions keep removing unsaved changes.</summary>
     private const int EarlyBackupsMax = 12;
 
     private static readonly ElectionOptions Options = new() { TimeToLive = TimeSpan.FromSeconds(15) };
@@ -149,6 +149,8 @@ internal sealed class BackupWorker(
                 {
                     await OnGapAsync(_position, cancellationToken);
                 }
+
+                await CheckTrustAsync(position, connection);
             }
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested && IsExpected(failure))
@@ -172,13 +174,34 @@ internal sealed class BackupWorker(
         return true;
     }
 
+    /// <summary>Only a full backup has the CA and the users. Proxies stop trusting the old CA seconds after a rotation.</summary>
+    private async Task CheckTrustAsync(SavedPosition position, Connection connection)
+    {
+        if (_backupFailures > 0 || position.Trust is not { } saved || await connection.FindAuthorityAsync() is not { } current)
+        {
+            return;
+        }
+
+        if (current.Certificate != saved.Certificate)
+        {
+            _backupDue = Now;
+        }
+        else if (current.UsersRevision != saved.UsersRevision || current.ClusterUrl != saved.ClusterUrl)
+        {
+            AdvanceBackup();
+        }
+    }
+
+    private void AdvanceBackup() =>
+        _backupDue = TimeSpan.FromTicks(Math.Min(_backupDue.Ticks, (_lastBackup + (every / EarlyBackupsMax)).Ticks));
+
     private async Task OnGapAsync(SavedPosition position, CancellationToken cancellationToken)
     {
         var gap = BackupFailure.Now(
             $"The changes after {BackupTime.Show(position.File.Time)} cannot be saved, because {position.Gap}. "
             + "The next backup comes early.");
         _lastingFailure = gap;
-        _backupDue = TimeSpan.FromTicks(Math.Min(_backupDue.Ticks, (_lastBackup + (every / EarlyBackupsMax)).Ticks));
+        AdvanceBackup();
         await BackupStateKey.TryChangeAsync(Connect, state => state with { Failure = gap });
         await archive.NoteGapAsync(position.File.Backup, gap, cancellationToken);
         await Console.Error.WriteLineAsync($"warning: {gap.Error}");

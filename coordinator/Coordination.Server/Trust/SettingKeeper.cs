@@ -1,0 +1,44 @@
+using Coordination.Partitioning.Members;
+using Coordination.Partitioning.Requests;
+using Coordination.Replication;
+using Coordination.StateMachine.Metadata;
+
+namespace Coordination.Server.Trust;
+
+/// <summary>
+/// Stores an <see cref="IssuedSetting"/> for each user. Runs on every member from its creation until it is disposed, because the leader
+/// can have an earlier release.
+/// </summary>
+internal sealed class SettingKeeper : IAsyncDisposable
+{
+    private const int WritesMax = 64;
+
+    private readonly PartitionReplica _home;
+    private readonly ClusterMembers _members;
+    private readonly BackgroundTask _task;
+
+    public SettingKeeper(PartitionReplica home, ClusterMembers members, TimeProvider time, ILogger<SettingKeeper> logger)
+    {
+        (_home, _members) = (home, members);
+        _task = BackgroundTask.Start("recording connection settings", RunAsync, time, logger);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _task.DisposeAsync();
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        var known = _home.Metadata.Current;
+        var members = _members.Read(known);
+        MetadataWrite[] writes = TrustRows.FindAuthority(known) is { } authority && members.Any(static member => member.HasStarted)
+            ? [.. IssuedSetting.GetWrites(known, IssuedSetting.GetAll(known, authority, members)).Take(WritesMax)]
+            : [];
+        if (writes.Length > 0)
+        {
+            // A failed condition also means that the metadata has changed.
+            await _home.Metadata.WriteAsync(writes).WaitAsync(stopping);
+        }
+
+        await _home.Metadata.WaitForChangeAsync(known.Version, stopping);
+    }
+}
