@@ -19,6 +19,9 @@ internal sealed class Caller(AccessControl access, string? user) : ICaller
     /// <summary>Gets the name of the user; null without one.</summary>
     public string? User => user;
 
+    /// <summary>Gets the name of the application that the user is a credential of; null for none.</summary>
+    public string? Application => access.Rules.FindApplication(user)?.Name;
+
     /// <summary>Gets when the user signed in, as <see cref="StoredUser.Since"/>; null for users who did not need a password.</summary>
     public ulong? Since { get; init; }
 

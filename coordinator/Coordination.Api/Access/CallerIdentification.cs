@@ -1,4 +1,6 @@
+using System.Net;
 using Coordination.Api.Admission;
+using Coordination.Api.Applications;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
@@ -11,9 +13,11 @@ namespace Coordination.Api.Access;
 /// </summary>
 /// <param name="access">The rules that this member knows.</param>
 /// <param name="users">The users of tokens and certificates.</param>
+/// <param name="accounts">Record the clients of applications.</param>
 /// <param name="confirmUsers">Asks other members whether they are current: <see cref="PartitionStores.ConfirmUsersAsync"/>.</param>
 /// <param name="catchUp">Waits until this member has applied all acknowledged changes of users.</param>
-internal sealed class CallerIdentification(AccessControl access, SignedInUsers users, Func<ValueTask> confirmUsers, Func<Task> catchUp)
+internal sealed class CallerIdentification(
+    AccessControl access, SignedInUsers users, ApplicationAccounts accounts, Func<ValueTask> confirmUsers, Func<Task> catchUp)
 {
     /// <summary>The header of etcd's own clients.</summary>
     public const string TokenHeader = "token";
@@ -30,9 +34,12 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
     /// <exception cref="Grpc.Core.RpcException">The token is invalid or has expired, or this member's users are outdated.</exception>
     public ValueTask<Caller> IdentifyAsync(IFeatureCollection features)
     {
-        var connection = features.Get<ConnectionMemory>();
         var caller = access.MayBeOutdated ? ConfirmAndFindAsync(features) : FindAsync(features);
-        return connection is { HasCaller: false } ? MarkAsync(caller, connection) : caller;
+        var connection = features.Get<ConnectionMemory>();
+        var address = access.IsEnabled ? CredentialClients.AddressOf(features) : null;
+#pragma warning disable VSTHRD103 // The task is complete.
+        return caller.IsCompletedSuccessfully ? new(Mark(caller.Result, connection, address)) : MarkAsync(caller, connection, address);
+#pragma warning restore VSTHRD103
     }
 
     /// <summary>Describes the sender of a request that signs a user in.</summary>
@@ -43,10 +50,13 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
     private static bool IsFromOtherSite(IHeaderDictionary headers) =>
         headers.TryGetValue("Sec-Fetch-Site", out var site) && site.ToString() is ("cross-site" or "same-site");
 
-    private async ValueTask<Caller> MarkAsync(ValueTask<Caller> finding, ConnectionMemory connection)
+    private async ValueTask<Caller> MarkAsync(ValueTask<Caller> finding, ConnectionMemory? connection, IPAddress? address) =>
+        Mark(await finding.ConfigureAwait(false), connection, address);
+
+    private Caller Mark(Caller caller, ConnectionMemory? connection, IPAddress? address)
     {
-        var caller = await finding.ConfigureAwait(false);
-        if (caller.User is not null || !access.IsEnabled)
+        accounts.Find(caller.User)?.Clients.OnRequest(caller.User!, address);
+        if (connection is { HasCaller: false } && (caller.User is not null || !access.IsEnabled))
         {
             connection.HasCaller = true;
         }

@@ -76,7 +76,10 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
     }
 
     /// <summary>Returns the name of a user with limits; null for others, and for callers without a user.</summary>
-    public string? FindLimited(Caller caller) => caller.User is { } user && !_unlimited.Contains(user) ? user : null;
+    public string? FindLimited(Caller caller) =>
+        caller.User is { } user && !_unlimited.Contains(user) && !(caller.Application is { } name && _unlimited.Contains(name))
+            ? user
+            : null;
 
     /// <summary>Returns a permit for an open watch, or the refusal.</summary>
     public (RateLimitLease? Permit, Status? Refusal) OpenWatch(string user)

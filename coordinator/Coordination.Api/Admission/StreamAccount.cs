@@ -1,3 +1,4 @@
+using System.Net;
 using Coordination.Api.Access;
 using Coordination.Api.Applications;
 using Coordination.Api.Watching;
@@ -13,7 +14,7 @@ namespace Coordination.Api.Admission;
 /// Charges a stream or a waiting call, and each of its watches, to the application's budget, the user's limits and the member's memory, in
 /// this order. Disposal returns everything, also after a refusal. Only the stream's own loop uses it.
 /// </summary>
-internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits limits, Caller? caller) : IDisposable
+internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits limits, Caller? caller, IPAddress? address) : IDisposable
 {
     private const int SmallPartBytes = 4 << 10;
 
@@ -24,6 +25,7 @@ internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits lim
     private readonly Stack<IDisposable?> _watches = [];
     private Pool? _pool;
     private IDisposable? _permit;
+    private IDisposable? _credentialUse;
     private Reservation? _reserved;
     private ClientMemory? _memory;
 
@@ -118,6 +120,7 @@ internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits lim
         {
             _pool = null;
             _application!.Close(pool);
+            _credentialUse?.Dispose();
         }
     }
 
@@ -144,6 +147,7 @@ internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits lim
             : _application.Open(pool, stored) is { } refusal ? throw EtcdErrors.Refuse(refusal)
             : pool;
         Evicted = evicted;
+        _credentialUse = _application.Clients.OpenStream(caller!.User!, address);
     }
 
     private Status? ChargeUser(out IDisposable? permit)

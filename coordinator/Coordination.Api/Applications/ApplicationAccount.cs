@@ -39,6 +39,8 @@ internal sealed partial class ApplicationAccount(string name, ILogger logger)
 
     public LeakThrottle NewWatches { get; } = new(budgetMin: 10_000, perSecond: 2000, TimeProvider.System);
 
+    public CredentialClients Clients { get; } = new(TimeProvider.System);
+
     public long Requests => Volatile.Read(ref _requests);
 
     /// <summary>Gets a token that ends the streams which are open now.</summary>

@@ -1,5 +1,7 @@
+using Coordination.Applications;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
+using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Commands;
 
 namespace Coordination.Api.Applications;
@@ -21,7 +23,7 @@ internal static class ForeignLeases
         var access = home.View.Access;
         if (lease != 0 && access.FindApplication(user) is { } own && home.FindLeaseOwner(lease) is { } name && name != own.Name
             && access.Applications.GetValueOrDefault(name) is { } owner && !own.SharesKeysWith(owner)
-            && access.FindUser(user!) is { Roles.Count: 1 } && access.FindUser(name) is { Roles.Count: 1 })
+            && access.FindUser(user!) is { Roles.Count: 1 } && HasOnlyItsRole(access, name))
         {
             throw new RefusedException(Refusals.PermissionDenied);
         }
@@ -50,4 +52,7 @@ internal static class ForeignLeases
             }
         }
     }
+
+    private static bool HasOnlyItsRole(AccessRules access, string application) => access.Credentials[application]
+        .Where(user => CredentialName.FindNumber(application, user.Name) is not null).Max(static user => (int?)user.Roles.Count) == 1;
 }

@@ -14,9 +14,7 @@ internal sealed class UsageMethods(UsageService service, CallSetup calls) : ISer
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
         var methods = new MethodBinder(ServiceNames.Budgets, context, calls);
-        methods.Unary(
-            "ListUsage", ListUsageRequest.Parser, ListUsageResponse.Parser,
-            MethodAccess.Root, service.ListAsync, HttpRoute.Get(Applications));
+        methods.Unary("ListUsage", ListUsageRequest.Parser, ListUsageResponse.Parser, service.ListAsync, HttpRoute.Get(Applications));
         methods.Unary(
             "ListOwnedLeases", ListOwnedLeasesRequest.Parser, ListOwnedLeasesResponse.Parser,
             MethodAccess.Root, service.ListLeasesAsync, HttpRoute.Get(Applications + "/{application}/leases"));

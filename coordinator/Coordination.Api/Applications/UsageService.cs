@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using Coordination.Api.Access;
 using Coordination.Api.Administration;
 using Coordination.Api.Requests;
 using Coordination.Applications;
@@ -22,21 +24,33 @@ internal sealed class UsageService(
     /// <summary>The memory for an id in a growing list and in the response.</summary>
     private const int LeaseIdBytes = 24;
 
-    public async ValueTask<ListUsageResponse> ListAsync(ListUsageRequest request)
+    private readonly long _started = Stopwatch.GetTimestamp();
+
+    public async ValueTask<ListUsageResponse> ListAsync(ListUsageRequest request, Caller caller)
     {
+        if (caller.Identify() is not null && caller.Application is { } own && (request.Application is "" || request.Application == own))
+        {
+            request.Application = own;
+        }
+        else
+        {
+            caller.CheckRoot();
+        }
+
         await home.ReadAsync().ConfigureAwait(false);
         var asking = others.CallAsync(PartitionCallKind.ApplicationUsage, request, ListUsageResponse.Parser);
         var response = ListOwn(request);
         var byName = response.Applications.ToDictionary(static application => application.Name, StringComparer.Ordinal);
         foreach (var (member, answer) in await asking.ConfigureAwait(false))
         {
-            if (answer is null)
+            if (answer is null || (request.WithCredentials && answer.ObservedMilliseconds == 0))
             {
                 response.OtherMembers.Add(member);
                 continue;
             }
 
             response.CapacityBytes = Math.Min(response.CapacityBytes, answer.CapacityBytes);
+            response.ObservedMilliseconds = Math.Min(response.ObservedMilliseconds, answer.ObservedMilliseconds);
             foreach (var other in answer.Applications.Where(other => byName.ContainsKey(other.Name)))
             {
                 Merge(byName[other.Name], other);
@@ -50,10 +64,12 @@ internal sealed class UsageService(
     public ListUsageResponse ListOwn(ListUsageRequest request) => new()
     {
         CapacityBytes = Math.Min(host.StateMemoryBytesMax, options.QuotaBytes ?? long.MaxValue),
+        ObservedMilliseconds = request.WithCredentials ? 1 + (long)Stopwatch.GetElapsedTime(_started).TotalMilliseconds : 0,
         Applications =
         {
             accounts.Applications.Values.Where(application => request.Application.Length == 0 || application.Name == request.Application)
-                .OrderBy(static application => application.Name, StringComparer.Ordinal).Select(Describe),
+                .OrderBy(static application => application.Name, StringComparer.Ordinal)
+                .Select(application => Describe(application, request.WithCredentials)),
         },
     };
 
@@ -86,9 +102,22 @@ internal sealed class UsageService(
             own.Used = Math.Max(own.Used, added.Used);
             own.Refusals += added.Refusals;
         }
+
+        var pairs = sum.Credentials.Join(other.Credentials, static one => one.User, static one => one.User, ValueTuple.Create);
+        foreach (var (own, added) in pairs)
+        {
+            var clients = own.Clients.Concat(added.Clients).ToLookup(static client => client.Address);
+            own.Clients.Clear();
+            own.Clients.AddRange(clients.Select(static same => new CredentialClient
+            {
+                Address = same.Key,
+                Streams = same.Sum(static client => client.Streams),
+                IdleMilliseconds = same.Min(static client => client.IdleMilliseconds),
+            }));
+        }
     }
 
-    private ApplicationUsage Describe(StoredApplication application) => new()
+    private ApplicationUsage Describe(StoredApplication application, bool withCredentials) => new()
     {
         Name = application.Name,
         Evicted = application.IsEvicted,
@@ -102,6 +131,15 @@ internal sealed class UsageService(
                 Limit = application.FindLimit(kind) ?? 0,
                 Used = Measure(application, kind),
                 Refusals = accounts.Get(application).CountRefusals(kind),
+            }),
+        },
+        Credentials =
+        {
+            (withCredentials ? home.Replica.View.Access.Credentials[application.Name] : []).Select(user => new CredentialUsage
+            {
+                User = user.Name,
+                HasPassword = user.PasswordHash is not null,
+                Clients = { accounts.Get(application).Clients.List(user.Name) },
             }),
         },
     };

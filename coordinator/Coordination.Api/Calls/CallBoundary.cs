@@ -226,7 +226,7 @@ internal sealed partial class CallBoundary(
                 limits.Admit(caller, request);
             }
 
-            using var account = new StreamAccount(accounts, limits, caller);
+            using var account = new StreamAccount(accounts, limits, caller, CredentialClients.AddressOf(features));
             account.OpenCall(binding.Policy, binding.IsWatch);
             evicted = account.Evicted;
             using var eviction = evicted.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), ended);

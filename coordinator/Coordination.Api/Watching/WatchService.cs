@@ -73,7 +73,7 @@ internal sealed class WatchService(
         {
             Name = $"{(caller?.User is { } user ? $"the user {user} at " : "")}{http.Connection.RemoteIpAddress?.ToString() ?? "a socket"}",
             Access = caller?.OpenStream(),
-            Account = new StreamAccount(accounts, limits, caller),
+            Account = new StreamAccount(accounts, limits, caller, http.Connection.RemoteIpAddress),
             OnRefused = (request, status) => OnRefused(request, status, caller, origin),
         };
     }

@@ -1,3 +1,4 @@
+using Coordination.Ctl.Applications;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Ctl.Printing;
@@ -77,6 +78,7 @@ internal static class UserCommands
     private static async Task<int> DeleteAsync(Invocation invocation)
     {
         var user = invocation.Parsed.Require(1, "user delete command requires user name as its argument")[0];
+        await ClientWarnings.ForUserAsync(invocation, user);
         var response = await invocation.Connection.CallAsync(
             (server, call) => server.Auth.UserDeleteAsync(new AuthUserDeleteRequest { Name = user }, call));
         invocation.Output.Write(HeaderReply.Of(response, response.Header, $"User {user} deleted"));
@@ -123,7 +125,11 @@ internal static class UserCommands
     private static async Task<int> ChangePasswordAsync(Invocation invocation)
     {
         var user = invocation.Parsed.Require(1, "user passwd command requires user name as its argument")[0];
-        var request = new AuthUserChangePasswordRequest { Name = user, Password = ReadPassword(invocation.Parsed, user) };
+
+        // A person can cancel at the prompt after the warning. A script sends the new password before that of --user.
+        var piped = Console.IsInputRedirected ? ReadPassword(invocation.Parsed, user) : null;
+        await ClientWarnings.ForUserAsync(invocation, user);
+        var request = new AuthUserChangePasswordRequest { Name = user, Password = piped ?? ReadPassword(invocation.Parsed, user) };
         var response = await invocation.Connection.CallAsync(
             (server, call) => server.Auth.UserChangePasswordAsync(request, call));
         invocation.Output.Write(HeaderReply.Of(response, response.Header, "Password updated"));

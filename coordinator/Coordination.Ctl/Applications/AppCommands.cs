@@ -1,16 +1,12 @@
-using System.Security.Cryptography;
 using Coordination.Client;
-using Coordination.Ctl.Access;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
 
 namespace Coordination.Ctl.Applications;
 
-/// <summary>The commands <c>app ...</c>. They need the role root.</summary>
+/// <summary>The commands <c>app ...</c>. They need the role root, except that an application can look at itself.</summary>
 internal static class AppCommands
 {
-    private const int PasswordDigits = 40;
-
     private const string GrantHelp = """
         A grant has two words. A name includes the names below it, and a final * all that begin with it:
 
@@ -47,6 +43,7 @@ internal static class AppCommands
             },
             BudgetCommands.Admit,
             BudgetCommands.Budget,
+            CredentialCommands.List,
             BudgetCommands.Evict,
             new Command("grant", "Adds grants to an application", GrantAsync)
             {
@@ -55,17 +52,19 @@ internal static class AppCommands
                 Flags = [Force],
             },
             new Command("list", "Lists the applications with their grants and usage", ListAsync) { ArgumentsMax = 0 },
-            new Command("remove", "Deletes an application and its user, and ends its leases, registrations and streams", RemoveAsync)
+            new Command("remove", "Deletes an application and its users, and ends its leases, registrations and streams", RemoveAsync)
             {
                 Flags = [BudgetCommands.EndLocks],
                 Arguments = "<name>",
                 ArgumentsMax = 1,
             },
+            CredentialCommands.Retire,
             new Command("revoke", "Removes grants, and ends their registrations", RevokeAsync)
             {
                 Flags = [BudgetCommands.EndLocks],
                 Arguments = "<name> <grant>...",
             },
+            CredentialCommands.Rotate,
             new Command("show", "Shows the grants of an application, the keys that they permit, and its budgets", ShowAsync)
             {
                 Arguments = "<name>",
@@ -89,7 +88,9 @@ internal static class AppCommands
         var grants = Grant.Parse(parsed.Arguments.Skip(1));
         var store = new ApplicationStore(invocation);
         var application = await store.FindAsync(name) ?? new Application(name, []);
-        var roles = await store.Accounts.FindRolesAsync(name);
+        var roles = await store.Credentials.ListAsync(application) is [var oldest, ..]
+            ? oldest.Roles
+            : await store.Accounts.FindRolesAsync(name);
         var updates = parsed.Is("update") && roles?.Contains(application.Role) == true;
         if (!updates && !parsed.Is("no-defaults") && !grants.Any(static grant => grant.Verb == "role"))
         {
@@ -110,8 +111,7 @@ internal static class AppCommands
         }
 
         await using var turn = parsed.Is("force") ? null : await GrantConflicts.CheckAsync(invocation, store, application, grants);
-        var (urls, hasUsers) = (await invocation.Connection.ListMemberUrlsAsync(), await store.Accounts.AreEnabledAsync());
-        var authority = await AuthorityCommands.FindTextAsync(invocation.Connection) is { } text ? EndpointAuthority.Mark + text : "";
+        var (cluster, hasUsers) = (await ConnectionSetting.ReadAsync(invocation.Connection), await store.Accounts.AreEnabledAsync());
         await store.Accounts.AddRoleAsync(application.Role);
         await store.GrantAsync(application, grants);
 
@@ -128,15 +128,12 @@ internal static class AppCommands
 
         // The user comes last, so that a command that fails earlier can be repeated.
         var hasAccount = grants.Any(static grant => grant.Verb == "account");
-        var password = roles is null && !parsed.Is("no-password") && !hasAccount
-            ? RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true)
-            : null;
+        var password = roles is null && !parsed.Is("no-password") && !hasAccount ? ConnectionSetting.CreatePassword() : null;
         await (roles is null ? store.Accounts.AddUserAsync(name, password) : Task.CompletedTask);
-        await store.Accounts.GrantRoleAsync(name, application.Role);
+        await (updates ? Task.CompletedTask : store.Accounts.GrantRoleAsync(name, application.Role));
         await store.SyncAsync(name, leaving: []);
 
-        var credentials = password is null && !hasAccount ? "" : $"{name}:{password}@";
-        var setting = string.Join(',', urls.Select(url => url.Replace("://", $"://{credentials}", StringComparison.Ordinal))) + authority;
+        var setting = cluster.Write(password is null && !hasAccount ? null : name, password);
         var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
         await Console.Error.WriteLineAsync(
             $"Application {name} {(updates ? "updated" : "added")}: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
@@ -159,7 +156,7 @@ internal static class AppCommands
         {
             null => adopts ? $"There is no user '{name}' to adopt." : null,
             _ when roles.Contains(application.Role) =>
-                $"The application '{name}' exists. 'coordctl user passwd {name}' sets a new password.",
+                $"The application '{name}' exists. 'coordctl app rotate {name}' adds a new password.",
             _ when roles.Contains("root") => $"The user '{name}' is an administrator. Choose another name.",
             _ => adopts ? null : $"The user '{name}' exists. Add --adopt to make it the application's user.",
         };
@@ -194,6 +191,7 @@ internal static class AppCommands
             throw new CommandException(ExitCode.Error, $"'{name}' has no grant '{absent}'.{synced} See 'coordctl app show {name}'.");
         }
 
+        await ClientWarnings.ForApplicationAsync(store, name, $"These clients lose: {string.Join(", ", grants)}.");
         var eviction = await store.RevokeAsync(application, grants, invocation.Parsed.Is("force"));
         invocation.Output.Line($"Revoked from {name}: {string.Join(", ", grants)}.{eviction}");
         return ExitCode.Success;
@@ -203,7 +201,9 @@ internal static class AppCommands
     {
         var name = NameOf(invocation);
         var store = new ApplicationStore(invocation);
-        var eviction = await store.RemoveAsync(await store.GetAsync(name), invocation.Parsed.Is("force"));
+        var application = await store.GetAsync(name);
+        await ClientWarnings.ForApplicationAsync(store, name, "These clients lose their access and locks.");
+        var eviction = await store.RemoveAsync(application, invocation.Parsed.Is("force"));
         invocation.Output.Line($"Application {name} removed.{eviction}");
         return ExitCode.Success;
     }

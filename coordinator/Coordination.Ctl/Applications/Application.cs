@@ -10,7 +10,7 @@ namespace Coordination.Ctl.Applications;
 /// An application as its role describes it. Each grant is stored as a permission to read one key, which never exists. So only
 /// administrators can change grants, and everything that copies roles also copies them.
 /// </summary>
-/// <param name="Name">The name, which is also that of its user.</param>
+/// <param name="Name">The name, which is also that of its first credential.</param>
 /// <param name="Permissions">The permissions of the role.</param>
 internal sealed partial record Application(string Name, IReadOnlyList<KeyAccess> Permissions)
 {

@@ -19,6 +19,8 @@ internal sealed class ApplicationStore(Invocation invocation)
 
     public BudgetCalls Budgets => new(Accounts);
 
+    public CredentialStore Credentials => new(Accounts);
+
     private KeyValueClient Keys => invocation.Client.KeyValues;
 
     public async Task<Application?> FindAsync(string name) =>
@@ -47,8 +49,9 @@ internal sealed class ApplicationStore(Invocation invocation)
     public async Task<IEnumerable<string>> ListPublishedAsync() => (await Keys.GetRangeAsync(KeyRange.Prefix(KeyOf("")))).KeyValues
         .Select(static key => key.Key.ToString()[KeyOf("").Length..]).Where(Application.IsName);
 
-    public async Task GrantAsync(Application application, IEnumerable<Grant> grants)
+    public async Task GrantAsync(Application application, IReadOnlyList<Grant> grants)
     {
+        await Credentials.PrepareAsync(application, grants);
         foreach (var grant in grants.Except(application.Grants))
         {
             await Accounts.PermitAsync(application.Role, Application.RecordOf(grant));
@@ -99,7 +102,8 @@ internal sealed class ApplicationStore(Invocation invocation)
     public async Task<Eviction> RemoveAsync(Application application, bool endsLocks)
     {
         var proxies = application.Name == ProxyRole.JoinedApplication ? await Accounts.ListUsersAsync() : [];
-        foreach (var user in proxies.Where(ProxyCertificate.IsUser).Append(application.Name))
+        var credentials = (await Credentials.ListAsync(application)).Select(static credential => credential.User);
+        foreach (var user in proxies.Where(ProxyCertificate.IsUser).Concat(credentials))
         {
             if ((await Accounts.FindRolesAsync(user))?.Contains(application.Role) == true)
             {
@@ -182,12 +186,12 @@ internal sealed class ApplicationStore(Invocation invocation)
         steps.AddRange(missing.Select(access => (Func<Task>)(() => Accounts.PermitAsync(application.Role, access))));
         steps.AddRange(excess.Select(access => (Func<Task>)(() => Accounts.ForbidAsync(application.Role, access))));
         var makesBackups = application.Grants.Except(leaving).Contains(Grant.Backup);
-        if (await Accounts.FindRolesAsync(name) is { } roles && roles.Contains(application.Role)
-            && roles.Contains(BackupRole.Name) != makesBackups)
+        var credentials = await Credentials.ListAsync(application);
+        foreach (var (user, _) in credentials.Where(credential => credential.Roles.Contains(BackupRole.Name) != makesBackups))
         {
             steps.Add(() => Accounts.AddRoleAsync(BackupRole.Name));
             steps.Add(() =>
-                makesBackups ? Accounts.GrantRoleAsync(name, BackupRole.Name) : Accounts.RevokeRoleAsync(name, BackupRole.Name));
+                makesBackups ? Accounts.GrantRoleAsync(user, BackupRole.Name) : Accounts.RevokeRoleAsync(user, BackupRole.Name));
         }
 
         return steps;

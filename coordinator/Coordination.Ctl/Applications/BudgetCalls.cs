@@ -10,6 +10,9 @@ internal sealed class BudgetCalls(Accounts accounts)
     public Task<ListUsageResponse?> FindUsageAsync(string application) =>
         FindAsync((budgets, call) => budgets.ListUsageAsync(new() { Application = application }, call));
 
+    public Task<ListUsageResponse?> FindCredentialsAsync(string application) =>
+        FindAsync((budgets, call) => budgets.ListUsageAsync(new() { Application = application, WithCredentials = true }, call));
+
     public async Task<IReadOnlyList<long>?> FindLeasesAsync(string application) =>
         (await FindAsync((budgets, call) => budgets.ListOwnedLeasesAsync(new() { Application = application }, call)))?.LeaseIds;
 

@@ -74,6 +74,7 @@ internal static class BudgetCommands
                 ExitCode.Error, "Users are disabled, so members cannot tell the application's requests. Run 'coordctl auth enable' first.");
         }
 
+        await ClientWarnings.ForApplicationAsync(store, name, "These clients lose their access and locks.");
         var eviction = await store.EvictAsync(application, invocation.Parsed.Is("force"));
         invocation.Output.Line($"Application {name} evicted.{eviction} To end this, run: coordctl app admit {name}");
         return ExitCode.Success;

@@ -107,6 +107,7 @@ internal static class NodeServices
         services.AddSingleton<AccessControl>();
         services.AddSingleton(static provider => new CallerIdentification(
             provider.GetRequiredService<AccessControl>(), provider.GetRequiredService<SignedInUsers>(),
+            provider.GetRequiredService<ApplicationAccounts>(),
             () => provider.GetRequiredService<PartitionStores>().ConfirmUsersAsync(),
             () => provider.GetRequiredService<UserDirectory>().ReadAsync()));
         services.AddSingleton<SignedInUsers>();

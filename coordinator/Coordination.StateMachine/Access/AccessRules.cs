@@ -34,6 +34,10 @@ public sealed class AccessRules
     /// <summary>Gets the applications by name. Threads that read them first at the same time get equal copies.</summary>
     public IReadOnlyDictionary<string, StoredApplication> Applications => field ??= ReadApplications();
 
+    /// <summary>Gets the users whose requests count for each application, in the order of their names.</summary>
+    public ILookup<string?, StoredUser> Credentials => field ??=
+        AccessRows.GetUserNames(_metadata).Select(name => AccessRows.FindUser(_metadata, name)!).ToLookup(UserPermissions.ApplicationOf);
+
     private string[] ApplicationRoles => field ??=
         [.. AccessRows.GetRoleNames(_metadata).Where(static role => role.StartsWith(ApplicationRole.NamePrefix, StringComparison.Ordinal))];
 

@@ -16,9 +16,7 @@ internal sealed class UserPermissions
     {
         User = user;
         _isRoot = user.IsRoot;
-        Application = _isRoot ? null : user.Roles
-            .Where(static role => role.StartsWith(ApplicationRole.NamePrefix, StringComparison.Ordinal))
-            .Select(static role => role[ApplicationRole.NamePrefix.Length..]).MinBy(name => name != user.Name);
+        Application = ApplicationOf(user);
         _readable = KeysOf(permissions, PermissionKind.Read);
         _writable = KeysOf(permissions, PermissionKind.Write);
     }
@@ -31,6 +29,12 @@ internal sealed class UserPermissions
 
     /// <summary>Gets the application whose role the user has, preferably that of the user's name; null for none, and for root.</summary>
     public string? Application { get; }
+
+    /// <summary>Returns the <see cref="Application"/> of a user without reading its roles' permissions.</summary>
+    public static string? ApplicationOf(StoredUser user) => user.IsRoot ? null : user.Roles
+        .Where(static role => role.StartsWith(ApplicationRole.NamePrefix, StringComparison.Ordinal))
+        .Select(static role => role[ApplicationRole.NamePrefix.Length..])
+        .MinBy(name => CredentialName.FindNumber(name, user.Name) is null);
 
     /// <summary>Returns the permissions of the user with a name, or null.</summary>
     public static UserPermissions? Find(MetadataSnapshot metadata, string name) => AccessRows.FindUser(metadata, name) is { } user
