@@ -52,6 +52,7 @@ internal enum Problem
     NoBackup,
     BackupLacksAuthority,
     ChecksAreInDoubt,
+    RegistryIsRefused,
     ZoneCannotFail,
     TooManyBusyPartitions,
     QueueHasDeadLetters,

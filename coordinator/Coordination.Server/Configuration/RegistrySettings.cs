@@ -15,7 +15,7 @@ internal static class RegistrySettings
             "registry-user", SettingForms.Text, static node => node.RegistryUser,
             static (node, value) => node with { RegistryUser = value },
             "User whose roles allow reading the registry, for DNS, lists, health checks and Consul's API; the last two also write. "
-                + "Required while authentication is enabled."),
+                + "Required while authentication is enabled, except with the built-in CA."),
         Section.Option(
             "check-networks", CheckNetworks.Form, static node => node.CheckNetworks,
             static (node, value) => node with { CheckNetworks = value },

@@ -24,6 +24,7 @@ internal static class DiscoveryHosting
                 (kind, http, next) => HttpAdmission.ServeAsync(memory, gate, PolicyOf(kind), http, next),
                 HttpAdmission.ReserveResponse, HttpAdmission.ReserveWait);
         });
+        services.AddSingleton<RegistryUser>();
         services.AddSingleton<RegistryHost>();
         services.AddHostedService(static provider => provider.GetRequiredService<RegistryHost>());
         services.AddSingleton<ConsulHost>();
