@@ -18,7 +18,7 @@ namespace Coordination.Api.Calls;
 internal sealed partial class CallBoundary(
     LeaderMonitor leaders, ClientVersions versions, CallerIdentification callers, AccessMetrics metrics, UserLimits limits,
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
-    ClientMemory memory, OverloadGate gate, LongBypass bypass, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
+    ClientMemory memory, OverloadGate gate, LongBypass bypass, ApplicationAccounts accounts, KeyUses uses, ILogger<CallBoundary> logger)
 {
     public const string RequireLeaderHeader = "hasleader";
 
@@ -32,8 +32,8 @@ internal sealed partial class CallBoundary(
     /// <summary>Gets the limits of users.</summary>
     public UserLimits Limits => limits;
 
-    /// <summary>Gets a value that indicates whether the audit log or the limits read the messages of calls.</summary>
-    public bool NeedsMessages => audit.IsOn || limits.IsOn;
+    /// <summary>Gets a value that indicates whether the audit log, the limits or dev mode read the messages of calls.</summary>
+    public bool NeedsMessages => audit.IsOn || limits.IsOn || uses.Listener is not null;
 
     /// <summary>Carries out a call of one message in and one out that came through the framework.</summary>
     public async Task<TResponse> UnaryAsync<TRequest, TResponse>(
@@ -75,7 +75,9 @@ internal sealed partial class CallBoundary(
     public OpenCall Open(MethodBinding binding, object? request, IFeatureCollection features)
     {
         var began = time.GetTimestamp();
-        versions.OnUnary(features.GetRequiredFeature<IHttpRequestFeature>().Headers);
+        var headers = features.GetRequiredFeature<IHttpRequestFeature>().Headers;
+        versions.OnUnary(headers);
+        uses.OnCall(request, headers);
         var call = new OpenCall(binding, began, audit.Begin(binding.FullName, request, features));
         binding.Counters.OnStarted();
         return call;
@@ -206,6 +208,7 @@ internal sealed partial class CallBoundary(
         var began = time.GetTimestamp();
         var code = StatusCode.OK;
         versions.OnStream(headers);
+        uses.OnCall(request, headers);
         var record = audit.Begin(binding.FullName, request, features);
         var lost = NeedsLeader(headers) ? leaders.Lost : CancellationToken.None;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(left, lifetime.ApplicationStopping, lost);

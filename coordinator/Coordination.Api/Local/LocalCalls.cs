@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Watching;
@@ -23,6 +24,8 @@ internal sealed class LocalCalls(LocalMethods methods, WatchService watches, Lea
     private static readonly Uri Address = new("http://in-process");
 
     private static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
+
+    public KeyUses? Uses { get; init; }
 
     /// <summary>A client of this node.</summary>
     public CoordinationClient CreateClient(Func<IFeedLimit>? feedLimits = null) =>
@@ -81,6 +84,7 @@ internal sealed class LocalCalls(LocalMethods methods, WatchService watches, Lea
         where TRequest : class
     {
         Admit(options);
+        Uses?.OnLocalCall(request);
         var record = audit?.BeginLocal(path, request, caller);
         var call = methods.CallAsync<TRequest, TResponse>(path, request, caller);
         call = record is null ? call : ObserveAsync(record, call);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Watching;
@@ -12,7 +13,8 @@ namespace Coordination.Api.Local;
 
 /// <summary>Provides clients whose calls stay in this process, one for each user. Thread-safe.</summary>
 internal sealed class LocalClients(
-    LocalMethods methods, WatchService watches, LeaderMonitor leaders, AccessControl access, AuditLog audit, ClientMemory memory)
+    LocalMethods methods, WatchService watches, LeaderMonitor leaders, AccessControl access, AuditLog audit, ClientMemory memory,
+    KeyUses uses)
 {
     private readonly ConcurrentDictionary<string, CoordinationClient> _clients = new(StringComparer.Ordinal);
 
@@ -39,6 +41,6 @@ internal sealed class LocalClients(
     /// <summary>Returns what carries the calls of a client that the caller creates.</summary>
     public LocalCalls CreateCalls(string user) => new(methods, watches, leaders, new Caller(access, user), audit);
 
-    private CoordinationClient Create(Caller caller) =>
-        new LocalCalls(methods, watches, leaders, caller, audit).CreateClient(() => new FeedMemory(memory, CallMemory.Current));
+    private CoordinationClient Create(Caller caller) => new LocalCalls(methods, watches, leaders, caller, audit) { Uses = uses }
+        .CreateClient(() => new FeedMemory(memory, CallMemory.Current));
 }

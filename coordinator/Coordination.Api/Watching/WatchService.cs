@@ -26,7 +26,7 @@ namespace Coordination.Api.Watching;
 internal sealed class WatchService(
     WatchFeeds feeds, NodeIdentity identity, LeaderMonitor leaders, CallerIdentification callers, UserLimits limits, AuditLog audit,
     AccessMetrics refusals, WitnessCalls witness, CallMetrics metrics, ClientVersions versions, TimeProvider time,
-    IHostApplicationLifetime lifetime, PartitionReplica replica, ApplicationAccounts accounts)
+    IHostApplicationLifetime lifetime, PartitionReplica replica, ApplicationAccounts accounts, KeyUses uses)
     : Watch.WatchBase
 {
     private readonly ConcurrentDictionary<WatchSession, WatchOwner> _sessions = new();
@@ -69,7 +69,7 @@ internal sealed class WatchService(
         }
 
         var origin = audit.IsOn ? AuditOrigin.Of(GatewayWatch.Method, http.Features) : null;
-        return WatchOwner.Of(http.Request.Headers, findRefusal, Counters) with
+        return WatchOwner.Of(http.Request.Headers, uses.Observe(findRefusal, http.Request.Headers), Counters) with
         {
             Name = $"{(caller?.User is { } user ? $"the user {user} at " : "")}{http.Connection.RemoteIpAddress?.ToString() ?? "a socket"}",
             Access = caller?.OpenStream(),

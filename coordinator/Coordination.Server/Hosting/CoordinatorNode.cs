@@ -1,5 +1,6 @@
 using System.Net;
 using Coordination.Api;
+using Coordination.Api.Applications;
 using Coordination.Api.Grains;
 using Coordination.Discovery;
 using Coordination.Partitioning.Corruption;
@@ -129,6 +130,9 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
 
     /// <inheritdoc cref="Replication.Leases.PartitionLeases.Shorten"/>
     internal bool ShortenLease(long id, TimeSpan time) => _foundation.Store.Default.Leases.Shorten(id, time);
+
+    /// <summary>Sets the <see cref="KeyUses.Listener"/>.</summary>
+    internal void ObserveKeys(Action<string, bool> listener) => Services.GetRequiredService<KeyUses>().Listener = listener;
 
     /// <summary>Opens the log files again by their names, after a tool such as logrotate has renamed them.</summary>
     internal void ReopenLogs()

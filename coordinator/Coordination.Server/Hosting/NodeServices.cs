@@ -118,6 +118,7 @@ internal static class NodeServices
         services.AddSingleton<AccessMetrics>();
         services.AddSingleton<UserLimits>();
         services.AddSingleton<ApplicationAccounts>();
+        services.AddSingleton<KeyUses>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<AuditReader>();
         services.AddSingleton(static provider => new MemberKeys(

@@ -5,16 +5,18 @@ using Coordination.Server;
 using Coordination.Server.Hosting;
 using Coordination.Server.Logging;
 using Coordination.Tool.Demo;
+using Coordination.Tool.Grants;
 using Coordination.WebConsole.Hosting;
 
 namespace Coordination.Tool.Dev;
 
-/// <summary>The parts that dev mode runs beside the node: the proxy and the demo. Both are ordinary clients of the store.</summary>
+/// <summary>The parts that dev mode runs beside the node: the proxy, and the demo or the report of grants.</summary>
 internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
 {
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(2);
 
     private DemoSupervisor? _demo;
+    private GrantReporter? _grants;
 
     /// <summary>Runs until the process ends, and returns its exit code.</summary>
     public static async Task<int> RunAsync(CommandLineResult<DevOptions>.Run run)
@@ -38,13 +40,15 @@ internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
 
     /// <summary>Stops the demo first, because its instances drain through the proxy.</summary>
     public async ValueTask DisposeAsync() => await ClosingSteps.RunAsync(
-        () => _demo?.DisposeAsync() ?? ValueTask.CompletedTask, () => new(proxy.StopAsync()), proxy.DisposeAsync);
+        () => _demo?.DisposeAsync() ?? ValueTask.CompletedTask, () => _grants?.DisposeAsync() ?? ValueTask.CompletedTask,
+        () => new(proxy.StopAsync()), proxy.DisposeAsync);
 
     private static async Task<DevPlatform> StartAsync(CoordinatorNode node, DevOptions options, CancellationToken stopping)
     {
         var platform = new DevPlatform(BuildProxy(node, options));
         try
         {
+            platform._grants = options.RunsDemo ? null : new GrantReporter(node);
             var proxyUrl = await platform.StartProxyAsync(stopping);
             var isConsoleReady = options.Node.HasConsole && ConsoleEndpoint.Prepare();
             await Console.Out.WriteLineAsync(DevBanner.Write(node, proxyUrl, options, isConsoleReady));

@@ -12,7 +12,10 @@ internal static partial class ShortNames
     public const string Elections = "elections/";
     public const string Queues = "queues/";
 
-    private static readonly RangeOptions Sample = new() { Read = WaiterKeys.Leased, Limit = 16 };
+    /// <summary>The limit of the read that looks for a namesake. Dev mode recognizes that read by it.</summary>
+    public const int SampleKeys = 16;
+
+    private static readonly RangeOptions Sample = new() { Read = WaiterKeys.Leased, Limit = SampleKeys };
 
     /// <summary>Returns the full name for a short one.</summary>
     /// <exception cref="ArgumentException">The name is empty, or already a full name.</exception>

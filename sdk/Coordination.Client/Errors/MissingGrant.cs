@@ -16,7 +16,8 @@ internal static class MissingGrant
                 : "";
     }
 
-    private static string Find(string[] parts, bool isWrite) => parts switch
+    /// <summary>Returns the grant for a key that is split at its slashes; empty if no recipe or integration has such keys.</summary>
+    public static string Find(string[] parts, bool isWrite) => parts switch
     {
         ["services", ""] when !isWrite => "discover *",
         ["services", [not '.', ..] service, _, ..] => $"{(isWrite ? "register" : "discover")} {service}",

@@ -125,7 +125,7 @@ internal static class ReferenceTable
             "coordinator",
             [
                 "Coordination.Server", "Coordination.Proxy", "Coordination.Programs", "Coordination.Discovery",
-                "Coordination.WebConsole.Hosting", .. ForApplications,
+                "Coordination.Proxy.Declarations", "Coordination.WebConsole.Hosting", .. ForApplications,
             ],
             ["Microsoft.CodeAnalysis."]),
 
