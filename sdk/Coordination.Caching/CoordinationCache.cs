@@ -22,7 +22,8 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
 
     /// <summary>
     /// Gets the size that the entries and their history may take in the store, for all instances together. Beyond it, a new entry is
-    /// evicted immediately: <see cref="SetAsync"/> removes the old one, stores nothing, and logs a warning.
+    /// evicted immediately: <see cref="SetAsync"/> removes the old one, stores nothing, and logs a warning. It does the same when a
+    /// budget of the application or the store is full.
     /// </summary>
     /// <value>The default is 128 MiB. With this value, the size is at most a sixteenth of the store's quota.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is below 64 KiB.</exception>
@@ -81,32 +82,13 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
                 nameof(options), options.AbsoluteExpiration, "The absolute expiration must be in the future.");
         }
 
-        Key storedKey = prefix + key;
-        var length = CacheEntry.HeaderLength + value.Length;
-        if (!await Limit.TryTakeAsync(StoredSize.OfKey(storedKey, length), token).ConfigureAwait(false))
-        {
-            await RemoveAsync(key, token).ConfigureAwait(false);
-            return;
-        }
-
         left = left < Forever ? left : null;
         var sliding = options.SlidingExpiration < Forever && !(left <= options.SlidingExpiration) ? options.SlidingExpiration : null;
-        var lease = (sliding ?? left) is { } duration
-            ? (await store.Leases.GrantAsync(duration, cancellationToken: token).ConfigureAwait(false)).Id
-            : LeaseId.None;
-        var expiry = sliding is null ? CacheExpiry.Fixed : CacheExpiry.Sliding;
-        if (sliding is not null && left is { } deadline)
+        var expiry = sliding is null ? CacheExpiry.Fixed : left is null ? CacheExpiry.Sliding : CacheExpiry.SlidingUntilDeadline;
+        if (!await TryWriteAsync(prefix + key, new CacheEntry(now + left, expiry, value), sliding, left, token).ConfigureAwait(false))
         {
-            expiry = CacheExpiry.SlidingUntilDeadline;
-            await store.Leases.GrantAsync(deadline, DeadlineOf(lease), token).ConfigureAwait(false);
+            await RemoveAsync(key, token).ConfigureAwait(false);
         }
-
-        var entry = new CacheEntry(now + left, expiry, value);
-        var put = store.KeyValues.PutAsync(storedKey, entry.Write(), new PutOptions { Lease = lease, ReturnPrevious = true }, token);
-        var written = await store.Leases.RevokeIfRefusedAsync(
-            put, expiry == CacheExpiry.SlidingUntilDeadline ? [lease, DeadlineOf(lease)] : [lease], token).ConfigureAwait(false);
-        Limit.Return(written.Previous is null ? 0 : StoredSize.OfKey(storedKey, length) - StoredSize.OfChange(storedKey, length));
-        await RevokeAsync(written.Previous, token).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -122,6 +104,49 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
 
     /// <summary>Returns the id of the lease that ends with the absolute expiration of an entry. It has no keys.</summary>
     private static LeaseId DeadlineOf(LeaseId lease) => new(lease.Value ^ (1L << 61));
+
+    /// <summary>Returns false if the cache, a budget of its application, or the store is full.</summary>
+    private async Task<bool> TryWriteAsync(Key key, CacheEntry entry, TimeSpan? sliding, TimeSpan? left, CancellationToken token)
+    {
+        var length = CacheEntry.HeaderLength + entry.Content.Length;
+        var taken = 0L;
+        try
+        {
+            if (!await Limit.TryTakeAsync(StoredSize.OfKey(key, length), token).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            taken = StoredSize.OfKey(key, length);
+            var leases = await GrantAsync(sliding, left, token).ConfigureAwait(false);
+            var put = store.KeyValues.PutAsync(key, entry.Write(), new PutOptions { Lease = leases[0], ReturnPrevious = true }, token);
+            var written = await store.Leases.RevokeIfRefusedAsync(put, leases, token).ConfigureAwait(false);
+            Limit.Return(written.Previous is null ? 0 : taken - StoredSize.OfChange(key, length));
+            await RevokeAsync(written.Previous, token).ConfigureAwait(false);
+            return true;
+        }
+        catch (RequestRefusedException refusal) when (refusal.Error == CoordinationError.QuotaExceeded)
+        {
+            Limit.Return(taken);
+            Limit.WarnOfFullStore(refusal.Message);
+            return false;
+        }
+    }
+
+    /// <summary>Returns the lease for the key of an entry, followed by that of its deadline if it needs one.</summary>
+    private async Task<LeaseId[]> GrantAsync(TimeSpan? sliding, TimeSpan? left, CancellationToken token)
+    {
+        var lease = (sliding ?? left) is { } duration
+            ? (await store.Leases.GrantAsync(duration, cancellationToken: token).ConfigureAwait(false)).Id
+            : LeaseId.None;
+        if (sliding is null || left is not { } deadline)
+        {
+            return [lease];
+        }
+
+        var granting = store.Leases.GrantAsync(deadline, DeadlineOf(lease), token);
+        return [lease, (await store.Leases.RevokeIfRefusedAsync(granting, [lease], token).ConfigureAwait(false)).Id];
+    }
 
     /// <summary>Renews the lease of an entry. Returns false if the entry has expired since it was read.</summary>
     private async Task<bool> RenewAsync(LeaseId lease, CancellationToken cancellationToken)

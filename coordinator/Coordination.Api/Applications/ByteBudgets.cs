@@ -14,7 +14,7 @@ namespace Coordination.Api.Applications;
 /// </summary>
 internal sealed class ByteBudgets(ApplicationReplicas replicas, ApplicationAccounts accounts, RecentWrites recent)
 {
-    /// <summary>The reserve is the budget divided by this number.</summary>
+    /// <summary>Each part of the <see cref="Reserve"/> is the budget divided by this number.</summary>
     private const int ReserveDivisor = 4;
 
     private readonly ConcurrentDictionary<string, PendingWrites> _writes = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
@@ -47,7 +47,7 @@ internal sealed class ByteBudgets(ApplicationReplicas replicas, ApplicationAccou
     }
 
     private static long WithReserve(long limit, WriteSize size) =>
-        size.UsesReserve ? limit + Math.Min(limit / ReserveDivisor, long.MaxValue - limit) : limit;
+        limit + Math.Min(limit / ReserveDivisor * (int)size.Reserve, long.MaxValue - limit);
 
     /// <summary>Decides with the partition's acknowledged deletions and compactions. The wait also slows a flood.</summary>
     private async ValueTask<IDisposable?> AdmitMeasuredAsync(
@@ -71,7 +71,7 @@ internal sealed class ByteBudgets(ApplicationReplicas replicas, ApplicationAccou
         lock (writes.Lock)
         {
             // What other applications have stored in shared keys must not keep this one from taking a lock or draining a queue.
-            var usesSharedBudget = size is { IsShared: true, UsesReserve: true };
+            var usesSharedBudget = size is { IsShared: true, Reserve: not Reserve.None };
             if (size.Growth > 0 && application.FindLimit(BudgetKind.Bytes) is { } bytesMax
                 && (Exceeds(bytesMax, withShared: size.IsShared && !usesSharedBudget)
                     || (usesSharedBudget && application.SharedBytesMax is { } sum && Exceeds(sum, withShared: true))))

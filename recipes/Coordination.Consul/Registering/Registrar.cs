@@ -83,7 +83,7 @@ internal sealed class Registrar(string prefix)
         foreach (var check in running.Select(static same => same.First()).Where(check => draft.Restarted.Contains(check.Id)))
         {
             var timer = Registration.TimerOf(key, check.Id);
-            var lease = await client.Leases.GrantAsync(TimeSpan.FromSeconds(check.TtlSeconds), cancellationToken: cancellationToken);
+            var lease = await client.Leases.GrantReservedAsync(TimeSpan.FromSeconds(check.TtlSeconds), cancellationToken);
             changes.Add(Operation.Put(timer, default, new PutOptions { Lease = lease.Id }));
             ended.AddRange(timers.Where(old => old.Key == timer));
         }

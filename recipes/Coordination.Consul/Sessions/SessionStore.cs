@@ -29,7 +29,7 @@ internal sealed class SessionStore(CoordinationClient host)
     {
         // As in Consul, a session lasts twice its TTL. Patroni relies on that.
         var lease = session.ParseTtl() is { Ticks: > 0 } ttl
-            ? (await client.Leases.GrantAsync(ttl * 2, cancellationToken: cancellationToken)).Id
+            ? (await client.Leases.GrantReservedAsync(ttl * 2, cancellationToken)).Id
             : LeaseId.None;
         var id = Guid.NewGuid().ToString();
         await client.KeyValues.When().Then(
@@ -139,7 +139,7 @@ internal sealed class SessionStore(CoordinationClient host)
                 ];
             if (session.LockDelay >= LockDelayMin)
             {
-                var delay = await host.Leases.GrantAsync(session.LockDelay, cancellationToken: cancellationToken);
+                var delay = await host.Leases.GrantReservedAsync(session.LockDelay, cancellationToken);
                 writes.Add(Operation.Put(SessionLayout.DelayOf(key), default, new PutOptions { Lease = delay.Id }));
             }
 

@@ -86,6 +86,15 @@ internal sealed partial class SizeLimit
         }
     }
 
+    /// <summary>Logs that the store has refused a write below this limit, at most once a minute.</summary>
+    public void WarnOfFullStore(string reason)
+    {
+        if (TryBeginWarning())
+        {
+            LogFullStore(_logger, _prefix, reason);
+        }
+    }
+
     /// <summary>Continues on another thread, because the caller holds the lock.</summary>
     private Task ReserveOutsideLockAsync(long missing) => Task.Run(() => ReserveAsync(missing));
 
@@ -133,9 +142,12 @@ internal sealed partial class SizeLimit
 
     private bool TryBeginWarning()
     {
-        var isDue = _warnedAt is not { } last || _time.GetElapsedTime(last) >= WarningInterval;
-        _warnedAt = isDue ? _time.GetTimestamp() : _warnedAt;
-        return isDue;
+        lock (_lock)
+        {
+            var isDue = _warnedAt is not { } last || _time.GetElapsedTime(last) >= WarningInterval;
+            _warnedAt = isDue ? _time.GetTimestamp() : _warnedAt;
+            return isDue;
+        }
     }
 
     [LoggerMessage(EventId = 20, Level = LogLevel.Warning, Message = "{Refusal}")]
@@ -145,4 +157,7 @@ internal sealed partial class SizeLimit
         EventId = 21, Level = LogLevel.Warning,
         Message = "The size of '{Prefix}' is not limited. Allow the user to read and write the whole prefix: {Reason}")]
     private static partial void LogNotLimited(ILogger logger, string prefix, string reason);
+
+    [LoggerMessage(EventId = 23, Level = LogLevel.Warning, Message = "New entries of '{Prefix}' are not stored: {Reason}")]
+    private static partial void LogFullStore(ILogger logger, string prefix, string reason);
 }

@@ -328,7 +328,8 @@ internal static class ReferenceTable
 
         // Also starts the proxy as a program, to let it join.
         ["Coordination.Ctl.Tests"] = new(
-            "tests", ["Coordination.Ctl", "Coordination.Proxy", .. Product["Coordination.Ctl"].Projects, .. TestLibraries],
+            "tests",
+            ["Coordination.Ctl", "Coordination.Proxy", "Coordination.Caching", .. Product["Coordination.Ctl"].Projects, .. TestLibraries],
             ["xunit.v3", .. Product["Coordination.Ctl"].Packages]),
 
         // Uses the web console in a browser, while other clients use the same server.
