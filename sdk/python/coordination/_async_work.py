@@ -76,7 +76,7 @@ def _stop_leftovers(lock: AsyncLock, patience: float, keeps_all: bool) -> None:
 
     async def supervise() -> None:
         deadline = now() + patience
-        while tasks := [task for task in scope.find_tasks() if task is not supervisor]:
+        while tasks := [task for task in scope.find_tasks() if task is not asyncio.current_task()]:
             if not (lock.remaining or lock._position.leaving) or now() >= deadline:
                 deadline = math.inf
                 for task in tasks:

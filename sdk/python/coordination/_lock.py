@@ -8,6 +8,7 @@ from contextlib import suppress
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
 from ._jobs import JobScope, enter_scope
+from ._jobs.tasks import find_library
 from ._recipes.position import Position
 from ._tasks import settle
 from ._thread import Call, Loop, post, start
@@ -26,6 +27,7 @@ class BaseLock:
         self.key = position.ticket.key
         self._loop, self._position = loop, position
         self._scope, scope.state = scope, "working"
+        self._is_entered = False
         #: The exception whose handler has acquired the lock.
         self._earlier_error = sys.exc_info()[1]
 
@@ -56,7 +58,9 @@ class BaseLock:
         self._loop.post(self._position.stop)
 
     def _enter(self) -> None:
-        self._position.is_scoped = True
+        if self._is_entered or self._scope.state != "working":
+            raise RuntimeError("a lock object is one acquisition, and this one was already used; call client.lock for each `with`")
+        self._is_entered = self._position.is_scoped = True
         enter_scope(self._scope)
 
     def _has_failed(self) -> bool:
@@ -69,7 +73,7 @@ class BaseLock:
         is_interrupted = self._has_failed() or self._position.stopped.is_cancelled
         if not self._scope.drain(is_interrupted, lambda: self._loop.post(self._position.leave)):
             return False
-        log.warning("The work under %s has unfinished tasks or pool jobs. The release waits for them.", self.key)
+        log.warning("The release of %s waits for %s. Start unrelated work in `with coordination.background():`.", self.key, self._scope)
         self._position.is_scoped, self._position.owner = True, None
         self._position.stopped.cancel()
         self._stop()
@@ -163,9 +167,12 @@ class AsyncLock(BaseLock):
 
     async def __aenter__(self) -> "AsyncLock":
         self._enter()
+        self._scope.package = find_library() or "__main__"
         return self
 
-    async def __aexit__(self, *_: object) -> None:
+    async def __aexit__(self, kind: object, *_: object) -> None:
+        for task in self._scope.find_tasks() if kind is asyncio.CancelledError else ():
+            self._scope.keep(task)
         await self._release_async()
 
     @staticmethod

@@ -1,4 +1,4 @@
-"""Gives each asyncio subprocess of a function's work a task, so that the rules for tasks apply to it."""
+"""Gives each asyncio subprocess of a lock's work a task, so that the rules for tasks apply to it."""
 
 import asyncio
 import functools

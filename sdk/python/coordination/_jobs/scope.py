@@ -29,12 +29,15 @@ class JobScope:
 
     def __init__(self) -> None:
         self.state: Literal["waiting", "working", "draining", "ended"] = "waiting"
-        #: The package of a function that the client runs and can cancel. Empty for a block.
+        #: The package of the work of an `AsyncClient`; otherwise empty.
         self.package = ""
-        #: The tasks that this function has started, without those of libraries.
+        #: The tasks that this work has started, without those of libraries.
         self.tasks: WeakSet[Job] = WeakSet()
         self._jobs: set[Job] = set()
         self._on_drained: Callable[[], object] = lambda: None
+
+    def __str__(self) -> str:
+        return ", ".join(map(repr, list(self._jobs)[:3]))
 
     def enter(self) -> None:
         outer = (scope for scope in _scopes.get() if scope is not self and scope.state != "ended")

@@ -3,7 +3,8 @@
 import asyncio
 import functools
 import sys
-from asyncio import as_completed, gather, shield, wait
+import weakref
+from asyncio import as_completed, gather, shield, wait, wrap_future
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
@@ -12,7 +13,7 @@ from weakref import WeakKeyDictionary
 from .scope import Job, awaited, find_scopes, origins, running
 from .wrapping import PACKAGE, wrap_everywhere
 
-# For each future of run_in_executor, a weak reference to the pool's job.
+# For each future of run_in_executor or wrap_future, a weak reference to the pool's job.
 _pool_jobs: "WeakKeyDictionary[Job, Callable[[], Job | None]]" = WeakKeyDictionary()
 
 
@@ -26,6 +27,7 @@ def _wrap_functions() -> None:
     wrap_everywhere(shield, lambda arg: _join(shield, arg))
     wrap_everywhere(gather, lambda *args, **options: _join(gather, *args, **options))
     wrap_everywhere(wait, _wait)
+    wrap_everywhere(wrap_future, _wrap_job)
     wrap_everywhere(as_completed, _iterate)
 
 
@@ -46,15 +48,15 @@ def _start(create: Callable[..., Job], /, *args: object, **options: object) -> J
     if scopes := find_scopes():
         origins[task] = scopes
         for scope in scopes:
-            if scope.package and _find_library() in (None, scope.package):
+            if scope.package and find_library() in (None, scope.package):
                 scope.tasks.add(task)
     return task
 
 
-def _find_library() -> str | None:
-    """Returns the installed package that starts a task. Libraries start endless tasks on first use, which are not a lock's work."""
+def find_library() -> str | None:
+    """Returns the installed package of the caller. Libraries start endless tasks on first use, which are not a lock's work."""
     frame = sys._getframe()
-    while frame.f_back and frame.f_globals.get("__name__", "").startswith(("asyncio.", PACKAGE)):
+    while frame.f_back and frame.f_globals.get("__name__", "").startswith(("asyncio.", "contextlib", PACKAGE)):
         if frame.f_globals["__name__"] in ("asyncio.events", "asyncio.runners"):
             return "asyncio"
         frame = frame.f_back
@@ -67,6 +69,13 @@ def _submit(run: Callable[..., Job], /, *args: object, **options: object) -> Job
     if running.submitted:
         _pool_jobs[future] = running.submitted
     return future
+
+
+def _wrap_job(future: Job, *, loop: asyncio.AbstractEventLoop | None = None) -> Job:
+    wrapped = wrap_future(future, loop=loop)
+    if wrapped is not future:
+        _pool_jobs[wrapped] = weakref.ref(future)
+    return wrapped
 
 
 def _join(join: Callable[..., Job], *args: Any, **options: object) -> Job:

@@ -66,6 +66,10 @@ async def case_sizes():
 
 
 def case_input():
+    with client.lock(name) as lock:
+        raises(RuntimeError, "one acquisition", lock.__enter__)
+    (lock := client.lock(name)).release()
+    raises(RuntimeError, "one acquisition", lock.__enter__)
     raises(ValueError, "endpoints is empty", Client, None)
     raises(ValueError, "give a number of seconds", Client, endpoints, ttl="15s")
     raises(RefusedError, "leave it out", client.lock, "locks/a")
@@ -262,6 +266,7 @@ async def case_shielded():
             lambda: asyncio.gather(asyncio.Future(), clean_up()), lambda: asyncio.wait([asyncio.create_task(pay()), endless]),
             lambda: asyncio.sleep(0, wait([ThreadPoolExecutor().submit(block)], 0)), lambda: next(asyncio.as_completed([pay()])),
             lambda: asyncio.wait([asyncio.create_task(pay())], timeout=0, return_when=asyncio.FIRST_COMPLETED),
+            lambda: asyncio.wait([asyncio.wrap_future(ThreadPoolExecutor().submit(block))]),
         ):
             async with own.lock(name):
                 unjoined = asyncio.create_task(asyncio.Event().wait())
@@ -269,6 +274,12 @@ async def case_shielded():
                     await asyncio.wait_for(work(), 0.05)
             async with own.lock(name):
                 assert attempts.pop() is None and unjoined.cancel()
+        with suppress(asyncio.CancelledError):
+            async with own.lock(name):
+                payment = asyncio.create_task(pay())
+                raise asyncio.CancelledError
+        await payment
+        assert attempts == [None]
 
 
 async def case_leftovers():
