@@ -13,13 +13,13 @@ public sealed partial class DocumentTests(Stores stores)
     [Fact]
     public void Silo_keeps_its_data_in_a_store()
     {
-        var endpoint = $"{stores[ServerKind.Coordinator]}";
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Coordination:Endpoints"] = $"{stores[ServerKind.Coordinator]}";
 
         // sample
         builder.UseOrleans(silo =>
         {
-            silo.Services.AddCoordination(settings => settings.Endpoints.Add(new Uri(endpoint)));
+            silo.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
             silo.UseCoordinationClustering();
             silo.AddCoordinationGrainStorageAsDefault();
             silo.AddCoordinationGrainStorage("archive", options => options.Prefix = "archive/");
@@ -35,13 +35,13 @@ public sealed partial class DocumentTests(Stores stores)
     [Fact]
     public void Client_finds_silos_in_a_store()
     {
-        var endpoint = $"{stores[ServerKind.Coordinator]}";
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Coordination:Endpoints"] = $"{stores[ServerKind.Coordinator]}";
 
         // sample
         builder.UseOrleansClient(client =>
         {
-            client.Services.AddCoordination(settings => settings.Endpoints.Add(new Uri(endpoint)));
+            client.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
             client.UseCoordinationClustering();
         });
 
