@@ -30,6 +30,8 @@ public sealed class OrleansClient : IAsyncDisposable
     /// <summary>Gets the id of the cluster that this client connects to.</summary>
     public ulong ClusterId { get; }
 
+    public IServiceProvider Services => _host.Services;
+
     public IGrainFactory Grains => _host.Services.GetRequiredService<IGrainFactory>();
 
     /// <summary>Gets the client that the application gets.</summary>

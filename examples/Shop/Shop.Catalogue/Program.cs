@@ -4,7 +4,7 @@ using Coordination.Configuration;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddCoordinationClient("coordination");
 builder.Services.AddServiceRegistration("catalogue");
-builder.Services.AddCoordinationOutputCache();
+builder.Services.AddCoordinationOutputCache().Configure(cache => cache.Prefix = "shop/pages/");
 builder.Configuration.AddInMemoryCollection([new("Prices:tea", "4.50"), new("Prices:coffee", "6.90")]);
 builder.Configuration.AddCoordination(builder.Configuration.GetConnectionString("coordination")!, prefix: "config/shop/");
 

@@ -298,7 +298,11 @@ internal static class ReferenceTable
 
         // Tests the client, its hosting integration and its documentation, all with real servers.
         ["Coordination.Client.Tests"] = new(
-            "tests", [.. ForApplications, "Coordination.Protocol", "Coordination.Processes", OrleansClients],
+            "tests",
+            [
+                .. ForApplications, "Coordination.Aspire.Client", "Coordination.Orleans", "Coordination.Protocol", "Coordination.Processes",
+                OrleansClients,
+            ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
 
         // Tests every recipe with real servers, and kills some of them.
@@ -374,6 +378,15 @@ internal static class ReferenceTable
             "tests", ["Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Client", "Coordination.Client.Hosting"],
             ["Microsoft.Orleans.", "StackExchange.Redis"]),
 
+        // Uses every integration.
+        ["Integrations"] = new(
+            "examples",
+            [
+                .. ForApplications, "Coordination.AspNetCore", "Coordination.Caching", "Coordination.Configuration", "Coordination.Orleans",
+                "Coordination.DataProtection", "Coordination.DistributedLock", "Coordination.ServiceDiscovery",
+            ],
+            ["Microsoft.Orleans."]),
+
         // Its leader checks requests with a middleware.
         ["Ledger"] = new("examples", [.. ForApplications, "Coordination.AspNetCore"], []),
 
@@ -404,7 +417,8 @@ internal static class ReferenceTable
             "tests",
             [
                 "CanaryRelease", "FencedLock", "LeaderElection", "LiveConfiguration", "OrleansCluster", "ServiceDiscovery",
-                "Shop.AppHost", "Ledger", "Tickets", "WorkQueue", "Coordination.Ctl", "Coordination.Processes",
+                "Shop.AppHost", "Ledger", "Tickets", "WorkQueue", "Integrations", "Coordination.Ctl", "Coordination.Tool",
+                "Coordination.Processes",
             ],
             ["xunit.v3", "Aspire.Hosting."]),
         ["Coordination.Architecture.Tests"] = new("tests", [], ["xunit.v3"]),

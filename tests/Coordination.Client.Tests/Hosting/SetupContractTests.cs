@@ -1,23 +1,35 @@
 using Coordination.Client.Tests.Servers;
+using Coordination.OrleansClients;
 using Coordination.Recipes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Orleans.Hosting;
 
 namespace Coordination.Client.Tests.Hosting;
 
 /// <summary>Each way to add a client follows the production setting, and has the same services.</summary>
 public sealed class SetupContractTests(SharedServers servers)
 {
-    private static readonly Dictionary<string, Action<IServiceCollection, IConfiguration>> Setups = new()
+    private static readonly Dictionary<string, Action<HostApplicationBuilder, IConfiguration>> Setups = new()
     {
-        ["builder"] = static (services, _) => services.AddCoordination(),
-        ["dev mode"] = static (services, _) => services.AddCoordination("127.0.0.1:2379"),
-        ["dev mode as a URL"] = static (services, _) => services.AddCoordination("http://localhost:2379/"),
-        ["section"] = static (services, section) => services.AddCoordination(section),
-        ["code"] = static (services, section) => services.AddCoordination(settings => section.Bind(settings)),
-        ["keyed"] = static (services, section) => services.AddKeyedCoordination("keyed", section),
+        ["builder"] = static (host, _) => host.Services.AddCoordination(),
+        ["dev mode"] = static (host, _) => host.Services.AddCoordination("127.0.0.1:2379"),
+        ["dev mode as a URL"] = static (host, _) => host.Services.AddCoordination("http://localhost:2379/"),
+        ["section"] = static (host, section) => host.Services.AddCoordination(section),
+        ["code"] = static (host, section) => host.Services.AddCoordination(settings => section.Bind(settings)),
+        ["keyed"] = static (host, section) => host.Services.AddKeyedCoordination("keyed", section),
+        ["Aspire with the section"] = static (host, _) => host.AddCoordinationClient("store"),
+        ["Aspire with a connection string"] = static (host, section) =>
+        {
+            (host.Configuration["ConnectionStrings:store"], section["Endpoints:0"]) = (section["Endpoints:0"], "127.0.0.1:1");
+            host.AddCoordinationClient("store");
+        },
+        ["Orleans silo"] = static (host, section) =>
+            host.UseOrleans(silo => silo.UseCoordinationClustering().Services.AddCoordination(section)),
+        ["Orleans client"] = static (host, section) =>
+            host.UseOrleansClient(client => client.UseCoordinationClustering().Services.AddCoordination(section)),
     };
 
     public static TheoryData<string> Names => [.. Setups.Keys];
@@ -31,18 +43,20 @@ public sealed class SetupContractTests(SharedServers servers)
         var builder = CreateBuilder();
         builder.Configuration["Coordination:Endpoints:0"] = $"{client.Endpoints[0]}";
         builder.Configuration["Coordination:Namespace"] = $"{client.Root.Prefix}";
-        Setups[setup](builder.Services, builder.Configuration.GetSection("Coordination"));
+        Setups[setup](builder, builder.Configuration.GetSection("Coordination"));
         await using var services = builder.Services.BuildServiceProvider();
 
-        await using var handle = await Get<ICoordinationLocks>().AcquireAsync("a", null, Cancelled);
-        await Get<ICoordinationQueues>().EnqueueAsync("a", "1", null, Cancelled);
+        await AssertSameStore(client, services, setup == "keyed" ? setup : null);
+    }
 
-        Assert.Null(await client.Locks.TryAcquireAsync("a", cancellationToken: Cancelled));
-        Assert.Null(await Get<ICoordinationElections>().FindLeaderAsync("a", Cancelled));
-        Assert.Empty(await Get<ICoordinationServices>().GetInstancesAsync("a", null, Cancelled));
+    [Fact]
+    public async Task The_four_interfaces_work_through_grains()
+    {
+        await using var client = servers.Connect(ServerKind.Grains);
+        await using var orleans = await OrleansClient.Start(
+            [new Uri(servers[ServerKind.Grains].Url)], configure: options => options.Namespace = client.Root.Prefix);
 
-        T Get<T>()
-            where T : notnull => setup == "keyed" ? services.GetRequiredKeyedService<T>(setup) : services.GetRequiredService<T>();
+        await AssertSameStore(client, orleans.Services, key: null);
     }
 
     [Fact]
@@ -86,6 +100,19 @@ public sealed class SetupContractTests(SharedServers servers)
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Cancelled));
 
         Assert.Contains("RunHostedServices is 'no'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task AssertSameStore(CoordinationClient client, IServiceProvider services, string? key)
+    {
+        await using var handle = await Get<ICoordinationLocks>().AcquireAsync("a", null, Cancelled);
+        await Get<ICoordinationQueues>().EnqueueAsync("a", "1", null, Cancelled);
+
+        Assert.Null(await client.Locks.TryAcquireAsync("a", cancellationToken: Cancelled));
+        Assert.Null(await Get<ICoordinationElections>().FindLeaderAsync("a", Cancelled));
+        Assert.Empty(await Get<ICoordinationServices>().GetInstancesAsync("a", null, Cancelled));
+
+        T Get<T>()
+            where T : notnull => key is not null ? services.GetRequiredKeyedService<T>(key) : services.GetRequiredService<T>();
     }
 
     private static HostApplicationBuilder CreateBuilder() => Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
