@@ -32,6 +32,7 @@ part silo-upgrade 'build previous' 'silos of the previous release' '
 part site-upgrade 'build previous' 'members and clients of the previous release' '
     SITE_EARLIER_SERVER=$(tests/previous-release.sh) SITE_MIXED_CLIENTS=1 SITE_PATIENCE=180 SITE_STEPS=2 explicit Site LongRunTests'
 part rollback 'build previous' 'an upgrade, its rollback and its finalization' 'explicit Ctl RollbackTests'
+part journey 'build previous' 'an application from the template through routine events' 'explicit Examples JourneyTests'
 part simulator build 'new seeds for each kind of world' '
     simulate
     for world in "" --witness --sites; do simulate --replicas core $world; done
