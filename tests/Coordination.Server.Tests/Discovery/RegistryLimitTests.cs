@@ -21,8 +21,7 @@ public sealed class RegistryLimitTests
         var memory = new ClientMemory(static _ => 6_000_000, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance);
         var clients = node.Node.Services.GetRequiredService<LocalClients>();
         var keys = clients.Anonymous.KeyValues;
-        using var host = new RegistryHost(
-            node.Node.Services.GetRequiredService<NodeOptions>(), clients, memory, TimeProvider.System, NullLogger<RegistryHost>.Instance);
+        using var host = ActivatorUtilities.CreateInstance<RegistryHost>(node.Node.Services, memory);
         for (var i = 0; i < 6; i++)
         {
             await PutAsync($"large/{i}", 100_000);
