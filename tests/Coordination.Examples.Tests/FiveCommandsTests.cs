@@ -25,7 +25,7 @@ public sealed class FiveCommandsTests
         resolve 10.0.0.4
         coordctl backup restore backups --encryption-key-file=backup.key --address=10.0.0.4
         coordinator --address=10.0.0.4 --init
-        coordination-proxy --join=proxy-token --coordinators=https://store.test:2379
+        coordination-proxy --join=proxy-token
         export ETCDCTL_ENDPOINTS=$tickets HOME=$PWD/application
         mkdir site && echo Hello > site/index.html
         env coordctl run --service tickets --port 8000 --address 127.0.0.1 -- python3 -m http.server -b 127.0.0.1 -d site 8000 &> run.log &

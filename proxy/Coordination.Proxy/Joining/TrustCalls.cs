@@ -32,7 +32,8 @@ internal static class TrustCalls
             identity = identity with { Root = EndpointAuthority.Encode(authority.Certificate.Span) };
         }
 
-        return WithMembers(identity, (await client.ListMembersAsync(cancellationToken)).SelectMany(static member => member.ClientUrls));
+        var members = await client.ListMembersAsync(cancellationToken);
+        return WithMembers(identity, members.SelectMany(static member => member.ClientUrls).Union([authority.ClusterUrl]));
     }
 
     private static JoinedIdentity WithMembers(JoinedIdentity identity, IEnumerable<string> urls) =>
