@@ -21,7 +21,8 @@ public sealed class RegistryLimitTests
         var memory = new ClientMemory(static _ => 6_000_000, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance);
         var clients = node.Node.Services.GetRequiredService<LocalClients>();
         var keys = clients.Anonymous.KeyValues;
-        using var host = ActivatorUtilities.CreateInstance<RegistryHost>(node.Node.Services, memory);
+        var user = ActivatorUtilities.CreateInstance<RegistryUser>(node.Node.Services);
+        using var host = ActivatorUtilities.CreateInstance<RegistryHost>(node.Node.Services, user, memory);
         for (var i = 0; i < 6; i++)
         {
             await PutAsync($"large/{i}", 100_000);
