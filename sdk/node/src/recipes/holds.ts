@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers";
 import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
@@ -41,23 +42,32 @@ export class Holds {
     const { context } = this;
     this.#locks.forEach((lock) => lock.stop(context.closing.signal.reason));
 
-    // An empty event loop proves that no work runs.
+    // An empty event loop proves that no work runs, but only the second time: work can await this call, or start in `beforeExit`.
+    let onEmpty!: () => void;
+    const empty = new Promise<void>((resolve) => (onEmpty = resolve));
     const releaseAll = () => this.#locks.forEach((lock) => void lock.release());
+    const resume = () => {
+      onEmpty();
+      setImmediate(() => this.#locks.size > 0 && process.once("beforeExit", releaseAll));
+    };
     if (this.#locks.size > 0) {
-      process.once("beforeExit", releaseAll);
+      process.once("beforeExit", resume);
     }
 
-    const released = this.#changed.until(() => this.#locks.size + this.#waits === 0).finally(() => process.off("beforeExit", releaseAll));
-    const closed = released.then(() => context.close());
-    if (await within(context.stopTimeoutMs, released)) {
-      return closed;
-    }
+    const released = this.#changed.until(() => this.#locks.size + this.#waits === 0);
+    const closed = released.finally(() => process.off("beforeExit", resume).off("beforeExit", releaseAll)).then(() => context.close());
+    const timely = within(context.stopTimeoutMs, released);
+    await Promise.race([empty, timely.then((isReleased) => (isReleased ? closed : this.#reportOverdue()))]);
+  }
 
+  /** Programs for release 0.3 resign by closing the client, so a leadership without a scope must end by itself. */
+  #reportOverdue(): void {
     for (const lock of this.#locks) {
-      const outcome = lock.isScoped ? "it stays held until its work ends" : "it is left to expire";
-      context.warn(`${lock.key} was not released within ${context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
-      if (!lock.isScoped) {
-        lock.position.lose("the client was closed before the lock was released");
+      const expires = !lock.isScoped && lock.key.startsWith("elections/");
+      const outcome = expires ? "it is left to expire" : "it stays held until its work releases it, or the process ends";
+      this.context.warn(`${lock.key} was not released within ${this.context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
+      if (expires) {
+        lock.position.lose("the client was closed before the leadership was released");
       }
     }
   }

@@ -26,10 +26,22 @@ await {
     await (await other.tryLock(name)).release();
   },
   async unreleased() {
-    const lock = await client.lock(name);
-    await Promise.all([client.close(), new Promise((resolve) => lock.onLost(resolve))]);
-    equal(await other.tryLock(name), null);
-    ok(warnings[0].includes("left to expire"));
+    const [leadership, lock] = [await client.campaign(name, "me"), await client.lock(name, { ttlMs: 3000 })];
+    await Promise.all([client.close(), new Promise((resolve) => leadership.onLost(resolve))]);
+    equal((await other.leader(name)).value, "me");
+    ok(warnings[0].includes("left to expire") && warnings[1].includes("stays held") && lock.signal.aborted);
+    equal(await other.tryLock(name, { waitMs: 5000 }), null);
+    await lock.release();
+    await (await other.tryLock(name)).release();
+  },
+  async resumed() {
+    // Only the close remains, so the event loop becomes empty. The work continues after that.
+    server.unref();
+    const own = new Client({ endpoints });
+    const lock = await own.lock(name);
+    await own.close();
+    equal(await other.tryLock(name, { waitMs: 500 }), null);
+    await lock.release();
   },
   async loss() {
     await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);
