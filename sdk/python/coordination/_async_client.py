@@ -32,6 +32,7 @@ class AsyncClient(BaseClient):
         async with self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay) as lock:
             if not lock:
                 raise LockBusyError(f"{name} is still held after {wait} s")
+            lock._own(work, "with_lock")
             lock._check_can_start()
             task = await run_work(work, lock, lock._position.lost)
             if task.cancelled() or not task.exception():
@@ -54,10 +55,11 @@ class AsyncClient(BaseClient):
         with suppress(CancelledError):
             candidacy = self._create_candidacy(name, work, value, ttl, priority, registration)
             while not candidacy.is_over:
-                async with await self._hold(self._core.hold(candidacy.win), enter_scope()) as leadership:
+                async with await self._hold(self._core.hold(candidacy.win, f"elections/{name}/"), enter_scope()) as leadership:
+                    leadership._own(work, "run_as_leader")
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
-                            task = await run_work(work, leadership, leadership._position.stopped, candidacy.context.settings.stop_timeout)
+                            task = await run_work(work, leadership, leadership._position.stopped)
                             if task.cancelled():
                                 raise CancelledError("the work has awaited a cancelled task")
                             task.result()
@@ -67,7 +69,6 @@ class AsyncClient(BaseClient):
                     except Exception as error:
                         if not (isinstance(error, CancelledError) and leadership.is_lost):
                             candidacy.report_failure()
-                        leadership._position.stopped.cancel()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
         """See `Client.campaign`."""

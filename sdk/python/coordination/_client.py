@@ -33,6 +33,7 @@ class Client(BaseClient):
         if not (lock := self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay, cancel=cancel)):
             raise LockBusyError(f"{name} is still held after {wait} s")
         with lock, _stopping(lock, cancel):
+            lock._own(work, "with_lock")
             lock._check_can_start()
             result = _run(work, lock)
             lock._check_held()
@@ -71,7 +72,8 @@ class Client(BaseClient):
         with suppress(CancelledError):
             core, candidacy = self._core, self._create_candidacy(name, work, value, ttl, priority, registration)
             while not candidacy.is_over:
-                with self._wrap(core.hold(candidacy.win).wait(cancel)) as leadership, _stopping(leadership, cancel):
+                with self._wrap(core.hold(candidacy.win, f"elections/{name}/").wait(cancel)) as leadership, _stopping(leadership, cancel):
+                    leadership._own(work, "run_as_leader")
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
                             _run(work, leadership)
@@ -81,7 +83,6 @@ class Client(BaseClient):
                     except Exception as error:
                         if not (isinstance(error, CancelledError) and leadership.is_lost):
                             candidacy.report_failure()
-                        leadership._position.stopped.cancel()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0, cancel: Cancellation | None = None) -> Lock:
         """Waits until this process leads. Others see the value. The election is `elections/NAME` in etcdctl.

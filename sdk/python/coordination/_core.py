@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import Any, TypeVar
 
 from ._errors import CancelledError, log
+from ._jobs import background, leave_scopes
 from ._recipes.context import Context, Settings
 from ._recipes.position import Position
 from ._recipes.registration import KeptInstance
@@ -42,7 +43,8 @@ class Core:
         self._thread = OwnThread(target=lambda: self.loop.serve(self._run()), name="coordination", daemon=True)
 
     def start(self) -> None:
-        self._thread.start()
+        with background():
+            self._thread.start()
         _cores.add(self)
         _hook_worker_exit(os.getpid())
 
@@ -68,7 +70,8 @@ class Core:
 
         return Call(self.loop, run, discard)
 
-    def hold(self, acquire: Callable[[], Awaitable[Position | None]]) -> Call[Position | None]:
+    def hold(self, acquire: Callable[[], Awaitable[Position | None]], queue: str = "") -> Call[Position | None]:
+        """:param queue: The lock or election, if the wait has no limit."""
         owner = threading.current_thread()
 
         async def run(_: Context) -> Position | None:
@@ -76,7 +79,9 @@ class Core:
                 self._add(position, owner)
             return position
 
-        return self.call(run, lambda position: position and position.leave())
+        call: Call[Position | None] = self.call(run, lambda position: position and position.leave())
+        call.on_begin = lambda: leave_scopes(queue)
+        return call
 
     def register(self, instance: KeptInstance) -> Call[None]:
         async def run(_: Context) -> None:
@@ -104,12 +109,12 @@ class Core:
     def exit(self) -> None:
         """Called when the interpreter exits. Releases the locks of a closed client, unless daemon threads may still use them."""
         async def finish() -> None:
-            ended = [position for position in self._holds if position.leaving or (self._is_draining and is_last)]
+            ended = [one for one in self._holds if one.leaving or ((one.is_released or is_over) and not one.find_jobs())]
             for position in self._holds.difference(ended) if self._is_draining else ():
-                log.warning("%s is left to expire, because other threads still run. Release it before the exit.", position.ticket.key)
+                log.warning("%s is left to expire, because its work may still run. Release it before the exit.", position.ticket.key)
             await asyncio.gather(*(position.leave() for position in ended))
 
-        is_last = is_alone(threading.current_thread())
+        is_over = self._is_draining and is_alone(threading.current_thread())
         with suppress(CancelledError):
             Call(self.loop, finish).wait()
 
@@ -131,7 +136,7 @@ class Core:
         await self._changed.until(lambda: self._is_closing and not self._waits)
         while True:
             for position in list(self._holds) if is_work_over() else ():
-                if not position.is_scoped:
+                if not position.is_scoped and not position.find_jobs():
                     position.leave()
             if self._holds and (self._is_overdue or all(one.owner is blocked and not one.leaving for one in self._holds)):
                 return

@@ -4,14 +4,22 @@ import sys
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
+from typing import Literal
 
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
 from ._jobs import JobScope, enter_scope
-from ._jobs.tasks import find_library
+from ._jobs.scope import find_runner
 from ._recipes.position import Position
-from ._tasks import settle
+from ._tasks import settle, spawn, within
 from ._thread import Call, Loop, post, start
+from ._time import now
+
+# A release waits this long for the remaining jobs, such as a cancelled task. It then continues in the background.
+_GRACE_SECONDS = 0.1
+_CHECK_SECONDS = 0.05
+_STOP_SECONDS = 0.5
+_WARNING_SECONDS = 60
 
 
 class BaseLock:
@@ -20,14 +28,20 @@ class BaseLock:
     While `is_lost` is false, no other process holds it, unless an operator has just removed it. A forked child does not hold it.
     """
 
+    # Whether it behaves as in release 0.3, where a block could start endless work: the release signals the jobs, and has a time limit.
+    _is_lenient = False
+
+    # The method that runs the work, and therefore stops its remaining jobs.
+    _runner: Literal["with_lock", "run_as_leader", None] = None
+
     def __init__(self, loop: Loop, position: Position, scope: JobScope) -> None:
         #: Greater than the tokens of all earlier holders. Send it to the protected resource, which rejects smaller ones.
         self.fencing_token = position.ticket.token
         #: The holder's key in the store.
         self.key = position.ticket.key
         self._loop, self._position = loop, position
-        self._scope, scope.state = scope, "working"
-        self._is_entered = False
+        self._use(scope)
+        self._releasing: asyncio.Task[None] | None = None
         #: The exception whose handler has acquired the lock.
         self._earlier_error = sys.exc_info()[1]
 
@@ -54,40 +68,72 @@ class BaseLock:
         self._check_held()
         self._position.stopped.check()
 
-    def _stop(self) -> None:
-        self._loop.post(self._position.stop)
+    def _stop(self, delay: float = 0) -> None:
+        self._loop.post(lambda: self._loop.call_later(delay, self._position.stop) if delay else self._position.stop())
+
+    def _use(self, scope: JobScope) -> None:
+        self._scope, scope.state, scope.queue, self._position.find_jobs = scope, "working", self._position.queue, scope.find_jobs
 
     def _enter(self) -> None:
-        if self._is_entered or self._scope.state != "working":
+        if self._scope.is_entered or self._scope.state != "working":
             raise RuntimeError("a lock object is one acquisition, and this one was already used; call client.lock for each `with`")
-        self._is_entered = self._position.is_scoped = True
+        if self._scope.holder is not find_runner():
+            # The lock was handed over. What its first holder starts is no longer its work.
+            self._scope.state = "released"
+            self._use(JobScope())
+        self._scope.is_entered = self._position.is_scoped = True
         enter_scope(self._scope)
 
-    def _has_failed(self) -> bool:
-        return sys.exc_info()[1] not in (None, self._earlier_error)
+    def _own(self, work: object, runner: Literal["with_lock", "run_as_leader"]) -> None:
+        self._is_lenient, self._runner = False, runner
+        self._scope.packages.add(str(getattr(getattr(work, "func", work), "__module__", None)).partition(".")[0])
 
-    def _defers_release(self) -> bool:
-        """Returns True if interrupted work still has jobs. The last of them then releases the lock."""
-        if self._loop.is_inherited:
-            return False
-        is_interrupted = self._has_failed() or self._position.stopped.is_cancelled
-        if not self._scope.drain(is_interrupted, lambda: self._loop.post(self._position.leave)):
-            return False
-        log.warning("The release of %s waits for %s. Start unrelated work in `with coordination.background():`.", self.key, self._scope)
-        self._position.is_scoped, self._position.owner = True, None
-        self._position.stopped.cancel()
-        self._stop()
-        return True
+    def _begin_release(self) -> Call[None]:
+        """Returns the call that waits for the release. The release itself cannot be cancelled."""
+        is_limited = self._is_lenient and sys.exc_info()[1] in (None, self._earlier_error)
 
-    async def _release_async(self) -> None:
-        if not self._defers_release():
-            with suppress(CancelledError):
-                await Call(self._loop, self._position.leave).wait_async()
+        def begin() -> None:
+            self._position.is_released = self._position.is_scoped = True
+            self._position.owner = None
+            if self._is_lenient or self._runner == "run_as_leader":
+                self._position.stop()
+            if not self._releasing:
+                self._releasing = spawn(self._release_after_jobs(is_limited))
+
+        async def wait() -> None:
+            if self._releasing and not await within(_GRACE_SECONDS, self._releasing) and self._position.leaving:
+                await asyncio.shield(self._releasing)
+
+        self._scope.release()
+        self._loop.post(begin)
+        return Call(self._loop, wait)
+
+    async def _release_after_jobs(self, is_limited: bool) -> None:
+        position, timeout, began = self._position, self._position.context.settings.stop_timeout, now()
+        warn_at, stop_at, stops_late = _GRACE_SECONDS, 0.0, self._runner == "run_as_leader"
+        while jobs := self._scope.find_jobs():
+            waited, names = now() - began, ", ".join(sorted({job.name for job in jobs})[:3])
+            if waited >= timeout:
+                position.stop()
+                if is_limited and not any(job.is_binding() for job in jobs):
+                    log.warning("%s is released, although this still runs: %s.", self.key, names)
+                    break
+            if waited >= warn_at:
+                warn_at += _WARNING_SECONDS
+                log.warning("The release of %s waits for %s. Start unrelated work in `with coordination.background():`.", self.key, names)
+            if self._runner and waited >= stop_at and ((stops_late and waited >= timeout) or not position.remaining()):
+                # While the lock is held, the cleanup of a job is not interrupted. After a loss, this repeats.
+                stop_at, stops_late = waited + _STOP_SECONDS, False
+                for job in jobs:
+                    job.stop()
+            await asyncio.sleep(min(waited / 4, _CHECK_SECONDS))
+        await position.leave()
 
 
 class Lock(BaseLock):
     """A lock or leadership of a `Client`."""
 
+    _is_lenient = True
     _callbacks: Cancellation | None = None
 
     def wait_lost(self, timeout: float | None = None) -> bool:
@@ -111,14 +157,13 @@ class Lock(BaseLock):
 
         On the thread of an event loop, it only begins the release. The client's next call waits for it.
         """
-        if self._defers_release():
-            return
+        call = self._begin_release()
         if is_on_event_loop():
-            if self._loop.post(lambda: self._loop.track(self._position.leave())):
+            if self._loop.post(lambda: self._loop.track(asyncio.ensure_future(call.work()))):
                 self._position.stopped.cancel()
             return
         with suppress(CancelledError):
-            Call(self._loop, self._position.leave).wait()
+            call.wait()
 
     def __enter__(self) -> "Lock":
         self._enter()
@@ -132,7 +177,7 @@ class Lock(BaseLock):
         return self.__enter__()
 
     async def __aexit__(self, *_: object) -> None:
-        await self._release_async()
+        await _await_release(self._begin_release())
 
 
 class AsyncLock(BaseLock):
@@ -160,20 +205,14 @@ class AsyncLock(BaseLock):
 
     def release(self) -> Coroutine[None, None, None]:
         """Releases the lock, or resigns. Call it also after a loss. It never fails. Once begun, it outlives a cancellation."""
-        if self._has_failed() and not self._loop.is_inherited:
-            # shield and wait_for run the release in a task that does not see the exception.
-            self._position.stopped.cancel()
-        return self._release_async()
+        return _await_release(self._begin_release())
 
     async def __aenter__(self) -> "AsyncLock":
         self._enter()
-        self._scope.package = find_library() or "__main__"
         return self
 
-    async def __aexit__(self, kind: object, *_: object) -> None:
-        for task in self._scope.find_tasks() if kind is asyncio.CancelledError else ():
-            self._scope.keep(task)
-        await self._release_async()
+    async def __aexit__(self, *_: object) -> None:
+        await self.release()
 
     @staticmethod
     def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:
@@ -189,7 +228,12 @@ async def wait_in(scope: JobScope, call: Call[Position | None]) -> Position | No
         return position
     finally:
         if not position:
-            scope.state = "ended"
+            scope.state = "released"
+
+
+async def _await_release(call: Call[None]) -> None:
+    with suppress(CancelledError):
+        await call.wait_async()
 
 
 def is_on_event_loop() -> bool:

@@ -117,7 +117,9 @@ class Call(Generic[T]):
 
     def __init__(self, loop: Loop, work: Callable[[], Awaitable[T]], discard: Callable[[T], object] | None = None) -> None:
         """:param discard: Runs on the loop for a result that the caller no longer takes."""
-        self._loop, self._work, self._discard = loop, work, discard
+        self._loop, self.work, self._discard = loop, work, discard
+        #: Runs in the thread or task that waits.
+        self.on_begin: Callable[[], None] = lambda: None
         self._result: Future[T] = Future()
         self._task: asyncio.Future[T] | None = None
 
@@ -158,12 +160,13 @@ class Call(Generic[T]):
             self._result.set_exception(CancelledError("the call was cancelled, or the client was closed"))
 
     def begin(self) -> None:
+        self.on_begin()
         self._loop.calls.add(self)
         if not self._loop.post(self._start):
             self.reject()
 
     def _start(self) -> None:
-        self._task = asyncio.ensure_future(self._work())
+        self._task = asyncio.ensure_future(self.work())
         self._task.add_done_callback(self._finish)
 
     def _finish(self, task: "asyncio.Future[T]") -> None:

@@ -22,7 +22,8 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("fork"), InlineData("asyncio"), InlineData("threads"), InlineData("collected"), InlineData("frozen")]
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
-    [InlineData("shielded"), InlineData("batch"), InlineData("leftovers")]
+    [InlineData("shielded"), InlineData("batch"), InlineData("leftovers"), InlineData("tasks"), InlineData("join")]
+    [InlineData("shell"), InlineData("exit"), InlineData("handed"), InlineData("released"), InlineData("libraries")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio");
@@ -30,6 +31,10 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
         Assert.True(run.Errors.Length == 0, run.Errors);
     }
+
+    [Fact]
+    public async Task Node_keeps_a_lock_whose_work_continues_after_the_close() =>
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", "resumed", Endpoints)).Errors);
 
     [Theory, InlineData("commonjs"), InlineData("node16"), InlineData("nodenext")]
     public async Task TypeScript_compiles_and_loads_the_package(string setting)

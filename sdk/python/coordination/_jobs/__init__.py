@@ -1,15 +1,13 @@
-"""Finds the tasks and pool jobs of a lock's work that outlive it. A timeout or a cancellation ends only the wait for them."""
+"""What the code under a lock starts is its work: tasks, pool jobs, threads and processes. The release follows the end of all of them."""
 
-from . import pools, processes, tasks
-from .scope import JobScope, background
+from . import starts
+from .scope import JobScope, background, leave_scopes
 
-__all__ = ["JobScope", "background", "enter_scope"]
+__all__ = ["JobScope", "background", "enter_scope", "leave_scopes"]
 
 
 def enter_scope(scope: JobScope | None = None) -> JobScope:
     """Adds the calling thread or task to the work of a scope, or of a new one."""
-    pools.install()
-    processes.install()
-    tasks.install()
+    starts.install()
     (scope := scope or JobScope()).enter()
     return scope

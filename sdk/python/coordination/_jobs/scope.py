@@ -1,93 +1,146 @@
 import asyncio
+import sys
 import threading
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Any, Literal, Union
-from weakref import WeakKeyDictionary, WeakSet
+from typing import Literal, TypeVar
 
-Job = Union[Future[Any], asyncio.Future[Any]]
+T = TypeVar("T")
 
 # Keeps the cost of an acquisition constant for a thread with many locks.
 _NESTING_MAX = 100
 
-_scopes: ContextVar[tuple["JobScope", ...]] = ContextVar("coordination_scopes", default=())
+_PACKAGE = __name__.rsplit(".", 2)[0]
 
-#: The `scopes` of the job that a pool's thread runs, and the last job that a thread has `submitted`.
-running = threading.local()
+# The scopes that the caller has entered. `background` puts None here, which also hides the scopes of the caller's job.
+_scopes: ContextVar[tuple["JobScope | None", ...]] = ContextVar("coordination_scopes", default=())
 
-#: The scopes in which each task was started.
-origins: "WeakKeyDictionary[Job, set[JobScope]]" = WeakKeyDictionary()
+_task_job: ContextVar["Job | None"] = ContextVar("coordination_job", default=None)
 
-#: The jobs that some code has waited for, or has tried to cancel.
-awaited: "WeakSet[Job]" = WeakSet()
+# The `job` that a thread runs. `to_thread` would replace a context variable.
+_thread = threading.local()
 
 
 class JobScope:
-    """The unfinished jobs of a lock's work: of the thread or task that requests or enters the lock, and of its tasks and jobs."""
+    """The unfinished jobs of a lock. Any thread can use it. It has no mutex, which a signal handler could find locked."""
 
     def __init__(self) -> None:
-        self.state: Literal["waiting", "working", "draining", "ended"] = "waiting"
-        #: The package of the work of an `AsyncClient`; otherwise empty.
-        self.package = ""
-        #: The tasks that this work has started, without those of libraries.
-        self.tasks: WeakSet[Job] = WeakSet()
-        self._jobs: set[Job] = set()
-        self._on_drained: Callable[[], object] = lambda: None
-
-    def __str__(self) -> str:
-        return ", ".join(map(repr, list(self._jobs)[:3]))
+        self.state: Literal["waiting", "working", "released"] = "waiting"
+        self.queue, self.is_entered = "", False
+        #: The thread, task or job that has requested the lock.
+        self.holder = find_runner()
+        #: The installed packages that count as the application.
+        self.packages = {"", _find_caller(("asyncio", "contextlib"))[0]}
+        self.jobs: set[Job] = set()
 
     def enter(self) -> None:
-        outer = (scope for scope in _scopes.get() if scope is not self and scope.state != "ended")
+        outer = (scope for scope in _scopes.get() if scope and scope is not self and scope.state != "released")
         _scopes.set((*outer, self)[-_NESTING_MAX:])
 
-    def add(self, job: Job) -> None:
-        if job not in self._jobs:
-            self._jobs.add(job)
-            job.add_done_callback(self._remove)
+    def release(self) -> None:
+        """The caller leaves. If the lock was handed to it, the holder's jobs for other locks leave too."""
+        self.state, runner = "released", find_runner()
 
-    def keep(self, job: Job) -> None:
-        """Adds a job that keeps the lock, even if the work ends normally."""
-        if not job.done():
-            awaited.add(job)
-            self.add(job)
+        # `to_thread(lock.release)` hands nothing over, because no code of the application runs there.
+        is_handed = runner is not self.holder and _find_caller(())[0] in self.packages
+        others = (job for job in self.jobs.copy() if is_handed and job.is_shared and job.starter != id(runner))
+        for job in (*_find_running_jobs(), *others):
+            job.leave(self)
 
-    def find_tasks(self) -> list["asyncio.Future[Any]"]:
-        return [job for job in {*self.tasks, *self._jobs.copy()} if isinstance(job, asyncio.Future) and not job.done()]
+    def find_jobs(self) -> list["Job"]:
+        for job in self.jobs.copy():
+            # A quick job can leave before `begin` adds it.
+            if self not in job.scopes or not job.is_running():
+                job.leave(self)
+        return list(self.jobs.copy())
 
-    def drain(self, is_interrupted: bool, on_drained: Callable[[], object]) -> bool:
-        """Returns True if jobs still run, and then calls back after the last. Work that ends normally can leave jobs in the background."""
-        if self.state == "working":
-            self._jobs -= {job for job in self._jobs.copy() if job.done() or not (is_interrupted or job in awaited)}
-            self._on_drained, self.state = on_drained, "draining"
-        if not self._jobs:
-            self.state = "ended"
-        return self.state == "draining"
 
-    def _remove(self, job: Job) -> None:
-        self._jobs.discard(job)
-        if self.state == "draining" and not self._jobs:
-            self.state = "ended"
-            self._on_drained()
+class Job:
+    """A task, pool job, thread or process that the caller is about to start."""
+
+    def __init__(self, kind: str, scopes: set[JobScope], *forwarders: str) -> None:
+        """:param forwarders: The modules that start it for their caller."""
+        package, place = _find_caller(forwarders)
+        self.name, self.scopes, self.starter = f"a {kind} from {place}", scopes, id(find_runner())
+        #: Libraries start endless tasks and threads on first use, which are not a lock's work.
+        self.is_own = any(package in scope.packages for scope in scopes) and package not in sys.stdlib_module_names
+        #: Whether it may be meant for only one of several locks, which no `with` has entered.
+        self.is_shared = sum(not scope.is_entered for scope in scopes) > 1
+        #: Whether it keeps even a lock whose release has a time limit.
+        self.is_binding: Callable[[], bool] = lambda: False
+        self.stop: Callable[[], object] = lambda: None
+
+    def begin(self, is_running: Callable[[], bool]) -> None:
+        self.is_running = is_running
+        for scope in self.scopes.copy():
+            scope.jobs.add(self)
+
+    def leave(self, scope: JobScope) -> None:
+        self.scopes.discard(scope)
+        scope.jobs.discard(self)
+
+    def end(self, *_: object) -> None:
+        for scope in self.scopes.copy():
+            self.leave(scope)
+
+    def run(self, func: Callable[..., T], /, *args: object, **options: object) -> T:
+        _thread.job = self
+        try:
+            return func(*args, **options)
+        finally:
+            _thread.job = None
+
+    def create_task(self, create: Callable[..., T], /, *args: object, **options: object) -> T:
+        token = _task_job.set(self)
+        try:
+            return create(*args, **options)
+        finally:
+            _task_job.reset(token)
 
 
 @contextmanager
 def background() -> Iterator[None]:
-    """The tasks and pool jobs that start in this block belong to no lock. They delay no release, and the client never cancels them."""
-    token, inherited, running.scopes = _scopes.set(()), getattr(running, "scopes", ()), ()
+    """The tasks, pool jobs, threads and processes that start in this block belong to no lock. They delay no release."""
+    scopes, job = _scopes.set((None,)), _task_job.set(None)
     try:
         yield
     finally:
-        _scopes.reset(token)
-        running.scopes = inherited
+        _scopes.reset(scopes)
+        _task_job.reset(job)
 
 
 def find_scopes() -> set[JobScope]:
-    """Returns the scopes whose work the caller does. The code after a `with` block has its context, but is no longer its work."""
-    entered, inherited = _scopes.get(), set(getattr(running, "scopes", ()))
-    with suppress(RuntimeError):
-        if entered and (task := asyncio.current_task()):
-            inherited.update(origins.get(task, ()))
-    return {scope for scope in inherited if scope.state != "ended"} | {scope for scope in entered if scope.state == "working"}
+    """Returns the scopes whose work the caller does. The code after a release has the scope's context, but is no longer its work."""
+    entered = _scopes.get()
+    inherited = () if None in entered else (scope for job in _find_running_jobs() for scope in job.scopes.copy())
+    return {*inherited, *(scope for scope in entered if scope and scope.state == "working")}
+
+
+def leave_scopes(queue: str) -> None:
+    """Called before an unlimited wait for a lock. A job that needs the lock cannot also keep it."""
+    for job in _find_running_jobs():
+        for scope in job.scopes.copy():
+            if scope.queue == queue:
+                job.leave(scope)
+
+
+def find_runner() -> object:
+    task = asyncio.current_task() if asyncio._get_running_loop() else None
+    return task or getattr(_thread, "job", None) or threading.current_thread()
+
+
+def _find_running_jobs() -> list[Job]:
+    return [job for job in (_task_job.get(), getattr(_thread, "job", None)) if job]
+
+
+def _find_caller(forwarders: tuple[str, ...]) -> tuple[str, str]:
+    """Returns the library of the code that has called this package, or "" for the application, and its line."""
+    frame, skipped = sys._getframe(), tuple(f"{module}." for module in (_PACKAGE, *forwarders))
+
+    # The event loop runs its callbacks in asyncio.events. The frames below that have not asked for the start.
+    while (module := str(frame.f_globals.get("__name__"))) != "asyncio.events" and f"{module}.".startswith(skipped) and frame.f_back:
+        frame = frame.f_back
+    package, path = module.partition(".")[0], frame.f_code.co_filename
+    is_library = "-packages" in path or package in sys.stdlib_module_names
+    return package if is_library else "", f"{path}:{frame.f_lineno}"

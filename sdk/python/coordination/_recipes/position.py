@@ -29,6 +29,9 @@ class Position:
         self.is_handover_requested = False
         #: Whether a scope will release it when its work has ended.
         self.is_scoped = False
+        #: Whether the application has released it. The key stays until its jobs have ended.
+        self.is_released = False
+        self.find_jobs: Callable[[], object] = lambda: None
         #: The thread that runs the work.
         self.owner: threading.Thread | None = None
         #: The delay marker that this holder has written.
@@ -36,7 +39,7 @@ class Position:
         self.before_release: list[Awaitable[object]] = []
         self.on_end: Callable[[], None] = lambda: None
         self.leaving: asyncio.Task[None] | None = None
-        self._queue, self._spare_ttl = acquire["queue"], spare_ttl
+        self.queue, self._spare_ttl = acquire["queue"], spare_ttl
         self.ticket.on_change = lease.on_end = self.check
 
     def has_ended(self) -> bool:
@@ -90,7 +93,7 @@ class Position:
             is_in_time = await self.changed.until(lambda: ticket.end, context.patience)
         context.session.change().tickets.forget(ticket)
         if self._spare_ttl and not self.loss and not ticket.may_arrive_late and ticket.end in ("released", "busy"):
-            context.leases.add_spare(self.lease, self._spare_ttl, self._queue)
+            context.leases.add_spare(self.lease, self._spare_ttl, self.queue)
         else:
             await within(context.patience if is_in_time else 0, context.leases.revoke(self.lease))
         self.on_end()

@@ -7,6 +7,7 @@ import logging
 import multiprocessing
 import os
 import signal
+import subprocess
 import sys
 import threading
 import urllib.request
@@ -27,6 +28,17 @@ def remove(lock):
     body = b'{"key":"%s"}' % base64.b64encode(lock.key.encode())
     urllib.request.urlopen(f"{endpoints.split(',')[0]}/v3/kv/deleterange", body).close()
     return lock
+
+
+def is_held():
+    """Waits for longer than the stop timeout of the client."""
+    if lock := other.try_lock(name, wait=0.5):
+        lock.release()
+    return not lock
+
+
+def assert_released():
+    other.try_lock(name, wait=20).release()
 
 
 def case_sigterm():
@@ -269,7 +281,8 @@ async def case_shielded():
             lambda: asyncio.wait([asyncio.wrap_future(ThreadPoolExecutor().submit(block))]),
         ):
             async with own.lock(name):
-                unjoined = asyncio.create_task(asyncio.Event().wait())
+                with background():
+                    unjoined = asyncio.create_task(asyncio.Event().wait())
                 with suppress(asyncio.TimeoutError):
                     await asyncio.wait_for(work(), 0.05)
             async with own.lock(name):
@@ -303,6 +316,171 @@ async def case_leftovers():
     async with AsyncClient(endpoints, stop_timeout=0.2) as own:
         await own.run_as_leader(name, lead)
     assert ended == [True] * 3 and all(task.cancel() for task in detached)
+
+
+async def case_tasks():
+    async def pay(lock):
+        await finish.wait()
+        return lock.is_lost
+
+    async def pay_and_queue(lock):
+        with background():
+            waiter = asyncio.create_task(own.with_lock(name, lambda _: asyncio.sleep(0)))
+        return await pay(lock) or waiter.done() or not waiter.cancel()
+
+    async def time_out(lock):
+        tasks.append(asyncio.create_task(pay_and_queue(lock)))
+        with suppress(asyncio.TimeoutError):
+            await asyncio.wait_for(asyncio.Future(), 0.01)
+
+    async def release_finally():
+        lock = await own.lock(name)
+        try:
+            await time_out(lock)
+            raise KeyError
+        finally:
+            await lock.release()
+
+    async def protect(lock):
+        tasks.append(asyncio.create_task(pay(lock)))
+        caller.cancel()
+        await shield(tasks[-1])
+
+    tasks = []
+    async with AsyncClient(endpoints, stop_timeout=60) as own:
+        for work in (lambda: own.with_lock(name, time_out), release_finally, lambda: own.with_lock(name, protect)):
+            finish = asyncio.Event()
+            with TestCase().assertLogs("coordination") as logs, mock.patch.object(logging.getLogger("coordination"), "filters", []):
+                await asyncio.gather(caller := asyncio.create_task(work()), return_exceptions=True)
+                assert await asyncio.to_thread(is_held)
+            assert "a task from " in logs.output[0] and "idioms.py:" in logs.output[0] and "background()" in logs.output[0]
+            finish.set()
+            assert not await tasks.pop()
+            assert_released()
+
+        # A cancelled task needs one more turn of the loop. The others wait for the same lock.
+        async with own.lock(name):
+            asyncio.create_task(asyncio.Event().wait()).cancel()
+            tasks = [asyncio.create_task(own.with_lock(name, lambda _: asyncio.sleep(0))), asyncio.create_task(own.lock(name))]
+        await (await tasks[1]).release()
+        await tasks[0]
+    async with AsyncClient(endpoints, stop_timeout=0.2) as own:
+        async with own.lock(name) as lock:
+            watcher = asyncio.create_task(lock.wait_lost())
+        await watcher
+
+
+def case_join():
+    def interrupt():
+        signal.pthread_kill(threading.main_thread().ident, signal.SIGTERM)
+        finish.wait()
+
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    finish = threading.Event()
+    with suppress(SystemExit), client.lock(name):
+        (thread := threading.Timer(0.2, interrupt)).daemon = True
+        thread.start()
+        thread.join()
+    assert is_held()
+    finish.set()
+    assert_released()
+
+
+async def case_shell():
+    # The shell's child runs until its input is closed.
+    script = "exec 3<&0; (echo started; cat <&3; true) & wait"
+
+    async def start(_):
+        shells.append(shell := await asyncio.create_subprocess_shell(script, stdin=reader, stdout=subprocess.PIPE))
+        await shell.stdout.readline()
+        return shell
+
+    async def terminate(lock):
+        (await start(lock)).terminate()
+
+    def kill(_):
+        with subprocess.Popen(script, shell=True, stdin=reader, stdout=subprocess.PIPE) as shell:
+            shell.stdout.readline()
+            shell.kill()
+
+    async def lead(leadership):
+        if shells:
+            return await asyncio.wait_for(shells[0].stdout.read(), 5)
+        await start(leadership)
+        await remove(leadership).wait_lost()
+        await asyncio.Future()
+
+    shells = []
+    async with AsyncClient(endpoints) as own:
+        for work in (lambda: own.with_lock(name, terminate), lambda: asyncio.to_thread(client.with_lock, name, kill)):
+            reader, writer = os.pipe()
+            await work()
+            assert await asyncio.to_thread(is_held)
+            os.close(writer)
+            await asyncio.to_thread(assert_released)
+        reader, writer = os.pipe()
+        shells.clear()
+        await asyncio.wait_for(own.run_as_leader(name, lead), 20)
+
+
+def case_exit():
+    def fail():
+        with suppress(KeyError), client, client.lock(name):
+            subprocess.Popen("cat", stdin=reader)
+            raise KeyError
+
+    reader, writer = os.pipe()
+    (worker := multiprocessing.get_context("fork").Process(target=fail)).start()
+    worker.join()
+    assert worker.exitcode == 0 and is_held()
+
+
+def case_handed():
+    def release(lock, finish):
+        finish.wait()
+        lock.release()
+
+    def enter(lock, finish):
+        with lock:
+            finish.wait()
+
+    with ThreadPoolExecutor() as pool:
+        for work in (release, enter):
+            first, second = threading.Event(), threading.Event()
+            pool.submit(work, client.lock(name), first)
+            raises(PoolTimeout, "^", pool.submit(work, client.lock(f"{name}-2"), second).result, 0)
+            first.set()
+            lock = other.try_lock(name, wait=20)
+            second.set()
+            lock.release()
+
+
+async def case_released():
+    """Programs for release 0.3 start endless work under a lock, and fill a pool with waiters."""
+    finish = threading.Event()
+    with await client.lock_async(name):
+        threading.Thread(target=finish.wait, daemon=True).start()
+        task, process = asyncio.create_task(asyncio.Event().wait()), subprocess.Popen("cat", stdin=subprocess.PIPE)
+    assert_released()
+    assert process.poll() is None and task.cancel()
+    process.communicate()
+    with ThreadPoolExecutor(2) as pool:
+        with client.lock(name):
+            tokens = pool.map(take_token, [name] * 5)
+        assert len(set(tokens)) == 5
+    with suppress(KeyError), client.lock(name) as lock:
+        threading.Thread(target=lock.wait_lost).start()
+        raise KeyError
+    assert_released()
+
+
+def case_libraries():
+    library = {"__name__": "driver", "threading": threading}
+    source = "def connect(): threading.Thread(target=threading.Event().wait, daemon=True).start()"
+    exec(compile(source, "site-packages/driver.py", "exec"), library)
+    with ThreadPoolExecutor() as pool:
+        client.with_lock(name, lambda _: pool.submit(library["connect"]).result())
+        other.try_lock(name).release()
 
 
 async def case_batch():
