@@ -63,7 +63,8 @@ public sealed class RestoredInstanceTests
     {
         await using var cluster = EmbeddedCluster.NotStarted(members: 1);
         var url = new Uri($"http://127.0.0.1:{ReservedPorts.Next()}");
-        cluster.Configure = options => options with { ListenClientUrls = [url] };
+        var clock = new OperatorClock();
+        cluster.Configure = options => options with { ListenClientUrls = [url], TimeProvider = clock };
         await cluster.StartAsync("n1");
         await using var client = new CoordinationClient(url.ToString());
         await SaveAsync(cluster);
@@ -78,6 +79,7 @@ public sealed class RestoredInstanceTests
             await RegisterAsync(client, id);
             await Eventually.Holds(() => copies.All(copy => copy.Current.Services.ContainsKey("web") && Describe(copy.Current) == known));
             await StopAsync(cluster, "n1");
+            clock.Skipped += TimeSpan.FromMinutes(1);
             await RestoreAsync(cluster, "n1", raisesRevisions: true);
 
             await Eventually.Holds(() => copies.All(static copy => copy.Current.Keys?.Count == 0));
@@ -104,5 +106,13 @@ public sealed class RestoredInstanceTests
         var lease = (await client.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Token)).Id;
         await client.KeyValues.PutAsync($"services/web/{id}", """{"address":"127.0.0.1"}""", new PutOptions { Lease = lease }, Token);
         return lease;
+    }
+
+    /// <summary>Skips the time that an operator needs. Readers tell restores apart by the clock, and this test is too fast.</summary>
+    private sealed class OperatorClock : TimeProvider
+    {
+        public TimeSpan Skipped { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + Skipped;
     }
 }
