@@ -107,6 +107,13 @@ public sealed class RestoredStore : IDisposable
     /// <summary>Writes the store as a snapshot with its digest, to a file that only its owner can read.</summary>
     public void Save(string path) => SnapshotWriter.Save(_store, path);
 
+    /// <summary>Writes the store like <see cref="Save(string)"/>, but with the users and roles of another store.</summary>
+    public void Save(string path, RestoredStore users)
+    {
+        ArgumentNullException.ThrowIfNull(users);
+        SnapshotWriter.Save(_store, path, users._store.LoadClusterMetadata());
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _store.Dispose();
 }

@@ -38,11 +38,18 @@ public sealed class SnapshotWriter
     /// <param name="isSplit">Whether the cluster has other partitions, with or without keys.</param>
     public SnapshotWriter(
         IStateStore store, Func<IEnumerable<StoredVersion>> others, IEnumerable<StoredLease>? laterLeases = null, bool isSplit = false)
+        : this(store, others, laterLeases, isSplit, access: null)
+    {
+    }
+
+    private SnapshotWriter(
+        IStateStore store, Func<IEnumerable<StoredVersion>> others, IEnumerable<StoredLease>? laterLeases, bool isSplit,
+        MetadataSnapshot? access)
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(others);
         var state = store.LoadMetadata();
-        var metadata = store.LoadClusterMetadata();
+        var metadata = access ?? store.LoadClusterMetadata();
         var leases = store.LoadLeases().Where(static lease => !lease.IsShadow).Concat(laterLeases ?? [])
             .DistinctBy(static lease => lease.Id).ToDictionary(static lease => lease.Id);
         _buckets =
@@ -85,11 +92,14 @@ public sealed class SnapshotWriter
     public IEnumerable<ReadOnlyMemory<byte>> Write() => BoltWriter.Write(_buckets, Layout);
 
     /// <summary>Writes a store as a snapshot with its digest, to a file that only its owner can read.</summary>
-    internal static void Save(IStateStore store, string path)
+    /// <param name="store">The store.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="access">The users and roles to write instead of those of the store.</param>
+    internal static void Save(IStateStore store, string path, MetadataSnapshot? access = null)
     {
         using var file = PrivateFile.Create(path);
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var part in new SnapshotWriter(store, static () => []).Write())
+        foreach (var part in new SnapshotWriter(store, static () => [], laterLeases: null, isSplit: false, access).Write())
         {
             digest.AppendData(part.Span);
             file.Write(part.Span);

@@ -85,6 +85,10 @@ internal sealed class BackupSite : IAsyncDisposable
     public async Task<string> Run(string command, params string[] arguments) =>
         (await ProgramRun.Expect("env", LineOf(command, arguments), WaitMax, Cancelled)).Output;
 
+    /// <summary>Runs a backup command on the place, which must succeed, and returns its warnings.</summary>
+    public async Task<string> Warn(string command, params string[] arguments) =>
+        (await ProgramRun.Expect("env", LineOf(command, arguments), WaitMax, Cancelled)).Errors;
+
     /// <summary>Runs a backup command on the place, which must fail, and returns its errors.</summary>
     public async Task<string> Fail(string command, params string[] arguments)
     {

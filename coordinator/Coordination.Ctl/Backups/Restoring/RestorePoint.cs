@@ -75,8 +75,10 @@ internal sealed class RestorePoint : IDisposable
     {
         // A snapshot without changes is written again, too, so that an etcd gets neither alarms nor keys without their lease.
         using var store = await OpenStoreAsync();
+        using var users = await RestoredUsers.FindAsync(
+            _archive, _last, snapshot => _archive.ReadAsync(snapshot, _scratch, Restore, CancellationToken.None));
         var path = _scratch.NewPath();
-        store.Save(path);
+        store.Save(path, users ?? store);
         return path;
     }
 

@@ -60,6 +60,66 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public async Task Users_are_those_of_the_last_backup_although_the_worker_continues_an_earlier_one()
+    {
+        const string Root = "--user=root:secret";
+        await using var site = await BackupSite.Start();
+        await site.EnableUsers();
+        site.Flags.Add(Root);
+        await CtlProgram.Run(site.Cluster.Url, Root, "user", "add", "retired:leaked");
+        await using var worker = site.Begin("save", Schedule);
+        await worker.Prints("was restored and compared");
+        var before = await PutAsync("before");
+        await CtlProgram.Run(site.Cluster.Url, Root, "user", "delete", "retired");
+        await CtlProgram.Run(site.Cluster.Url, Root, "user", "add", "current:new");
+        await site.Run("save");
+        await PutAsync("after");
+
+        Assert.Equal("after current root", await RestoreAsync());
+        Assert.Equal("before retired root", await RestoreAsync($"--at={before}"));
+
+        // The keys do not need that backup, so its loss must not cost the later changes.
+        var later = Directory.GetFiles(site.Place, "*.db").Max(StringComparer.Ordinal)!;
+        await File.WriteAllTextAsync(later, "damaged", Cancelled);
+        Assert.Contains("check 'coordctl user list'", await site.Warn("export", site.PathOf("damaged.db")));
+        File.Delete(later);
+        Assert.Contains("check 'coordctl user list'", await site.Warn("export", site.PathOf("missing.db")));
+        Assert.Equal("after retired root", await RestoreAsync());
+
+        async Task<string> PutAsync(string value)
+        {
+            await CtlProgram.Run(site.Cluster.Url, Root, "put", "config/a", value);
+            return await site.Saved("config/");
+        }
+
+        async Task<string> RestoreAsync(params string[] flags)
+        {
+            await using var restored = await site.Restore(flags);
+            var value = await CtlProgram.Run(restored.Url, Root, "get", "config/a", "--print-value-only");
+            return (value + await CtlProgram.Run(restored.Url, Root, "user", "list")).Trim().Replace('\n', ' ');
+        }
+    }
+
+    [Fact]
+    public async Task Users_never_come_from_the_backup_of_another_cluster()
+    {
+        await using var site = await BackupSite.Start();
+        await using var other = await BackupSite.Start();
+        other.Place = site.Place;
+        await CtlProgram.Run(site.Cluster.Url, "user", "add", "own:secret");
+        await CtlProgram.Run(other.Cluster.Url, "user", "add", "stranger:secret");
+        await using var worker = site.Begin("save", Schedule);
+        await worker.Prints("was restored and compared");
+        await other.Run("save", "--accept-cluster");
+        await site.Put("config/a", "later");
+        await site.Saved("config/");
+
+        await using var restored = await site.Restore();
+
+        Assert.Equal("own\n", await CtlProgram.Run(restored.Url, "user", "list"));
+    }
+
+    [Fact]
     public async Task Cluster_of_three_starts_from_a_backup_of_partitions_that_were_written_meanwhile()
     {
         await using var site = await BackupSite.Start();
