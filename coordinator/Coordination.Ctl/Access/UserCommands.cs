@@ -1,6 +1,7 @@
 using Coordination.Ctl.Applications;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Contexts;
 using Coordination.Ctl.Printing;
 using Coordination.Protocol.Etcd;
 
@@ -133,6 +134,11 @@ internal static class UserCommands
         var response = await invocation.Connection.CallAsync(
             (server, call) => server.Auth.UserChangePasswordAsync(request, call));
         invocation.Output.Write(HeaderReply.Of(response, response.Header, "Password updated"));
+        if (ContextSettings.SavePassword(invocation.Parsed, invocation.Settings, user, request.Password) is { } context)
+        {
+            await Console.Error.WriteLineAsync($"The context {context} has the new password. Other machines need it, too.");
+        }
+
         return ExitCode.Success;
     }
 

@@ -48,20 +48,36 @@ internal static class ContextSettings
             (context["user"], context["password"]) = inUrl;
         }
 
-        // A user without a password is asked for one. The colon says that it is empty, as for a service account.
-        if (context.ContainsKey("user") && context.GetValueOrDefault("password") is "" && context.Remove("password"))
+        MarkEmptyPassword(context);
+        return context;
+    }
+
+    /// <summary>Saves a user's new password, if the command took the old one from a context. Returns its name, or null.</summary>
+    /// <param name="parsed">The flags of the command.</param>
+    /// <param name="applied">The result of <see cref="Apply"/> for them.</param>
+    /// <param name="user">The user whose password has changed.</param>
+    /// <param name="password">The new password.</param>
+    public static string? SavePassword(ParsedArguments parsed, ParsedArguments applied, string user, string password)
+    {
+        var file = ContextFile.Read(ContextFile.DefaultPath);
+        if (parsed.Has("user") || parsed.Has("password") || applied.Text("user") != user || !applied.Has("password")
+            || FindSelected(parsed, file) is not { } name)
         {
-            context["user"] += ":";
+            return null;
         }
 
-        return context;
+        var context = file.Get(name);
+        context["password"] = password;
+        MarkEmptyPassword(context);
+        file.Write(ContextFile.DefaultPath);
+        return name;
     }
 
     /// <summary>Adds the settings of the named or the current context that no flag or variable replaces.</summary>
     /// <exception cref="CommandException">The context does not exist.</exception>
     public static ParsedArguments Apply(ParsedArguments parsed, ContextFile file)
     {
-        if ((parsed.Has("context") ? parsed.Text("context") : file.Current) is not { Length: > 0 } name)
+        if (FindSelected(parsed, file) is not { } name)
         {
             return parsed;
         }
@@ -87,6 +103,18 @@ internal static class ContextSettings
         ];
         var added = context.Values.Where(pair => Saved.Contains(pair.Key) && !parsed.Has(pair.Key) && !replaced.Contains(pair.Key));
         return parsed with { Values = parsed.Values.Concat(added).ToDictionary(StringComparer.Ordinal) };
+    }
+
+    private static string? FindSelected(ParsedArguments parsed, ContextFile file) =>
+        (parsed.Has("context") ? parsed.Text("context") : file.Current) is { Length: > 0 } name ? name : null;
+
+    /// <summary>A user without a password is asked for one. The colon says that it is empty, as for a service account.</summary>
+    private static void MarkEmptyPassword(Dictionary<string, string> context)
+    {
+        if (context.ContainsKey("user") && context.GetValueOrDefault("password") is "" && context.Remove("password"))
+        {
+            context["user"] += ":";
+        }
     }
 
     private static bool HasAddressesOf(ParsedArguments context, ParsedArguments parsed)

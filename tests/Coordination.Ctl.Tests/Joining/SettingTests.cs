@@ -63,6 +63,21 @@ public sealed class SettingTests : IAsyncDisposable
         Assert.Contains("leaves only one member", await RemoveAsync(second), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_context_gets_the_new_password_of_its_own_user_only()
+    {
+        await _site.First.StartAsync("--init");
+        await _site.RunAsync("user", "add", "other:old");
+
+        var other = await _site.TypeAsync("of-other", "user", "passwd", "other", "--interactive=false");
+        var own = await _site.TypeAsync("of-root", "user", "passwd", "root", "--interactive=false");
+
+        Assert.Empty(other.Errors);
+        Assert.Contains("has the new password", own.Errors, StringComparison.Ordinal);
+        Assert.Contains("other", await _site.RunAsync("user", "list"), StringComparison.Ordinal);
+        Assert.Contains("other", await _site.RunAsync("user", "list", "--user=root:of-root"), StringComparison.Ordinal);
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     /// <summary>Returns the warnings. Members refuse a removal in the first seconds of their connections.</summary>

@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Coordination.Ctl.Tests.Backups;
 
 namespace Coordination.Ctl.Tests.Joining;
 
@@ -36,8 +37,15 @@ internal sealed class Site : IAsyncDisposable
     }
 
     /// <summary>Runs coordctl, which may fail.</summary>
-    public Task<ProgramRun> TryAsync(params string[] arguments) => ProgramRun.Of(
-        "env", [$"COORDCTL_CONTEXTS={First.Contexts}", CtlProgram.Path, .. CtlProgram.Patience, .. arguments], TimeSpan.FromMinutes(3),
+    public Task<ProgramRun> TryAsync(params string[] arguments) =>
+        ProgramRun.Of("env", LineOf(arguments), TimeSpan.FromMinutes(3), TestContext.Current.CancellationToken);
+
+    /// <summary>Starts coordctl.</summary>
+    public RunningProgram Begin(params string[] arguments) => new("env", LineOf(arguments));
+
+    /// <summary>Runs coordctl with a line on its standard input. It must succeed.</summary>
+    public Task<ProgramRun> TypeAsync(string line, params string[] arguments) => ProgramRun.Expect(
+        "sh", ["-c", """echo "$0" | env "$@" """, line, .. LineOf(arguments)], TimeSpan.FromMinutes(3),
         TestContext.Current.CancellationToken);
 
     /// <summary>Runs coordctl, and returns its output. An election can interrupt a call.</summary>
@@ -74,4 +82,7 @@ internal sealed class Site : IAsyncDisposable
         await Task.WhenAll(_machines.Select(static machine => machine.KillAsync()));
         _folder.Delete(recursive: true);
     }
+
+    private string[] LineOf(string[] arguments) =>
+        [$"COORDCTL_CONTEXTS={First.Contexts}", CtlProgram.Path, .. CtlProgram.Patience, .. arguments];
 }
