@@ -12,6 +12,9 @@ internal static class AuthorityCommands
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>Running members take the new CA within this time.</summary>
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(3);
+
     public static readonly Command Command = new("ca", "Shows and replaces the built-in certificate authority")
     {
         IsAddition = true,
@@ -50,24 +53,33 @@ internal static class AuthorityCommands
             await connection.CallAsync(static (server, call) => new Trust.TrustClient(server.Calls).RotateAuthorityAsync(new(), call));
         }
 
-        var began = Stopwatch.GetTimestamp();
-        while (await ReadAsync(connection) is var state && (state.IsRotating || state.PendingMembers.Count > 0))
-        {
-            if (state.PendingMembers.Count > 0 && Stopwatch.GetElapsedTime(began) > invocation.Parsed.Duration("wait"))
-            {
-                throw new CommandException(
-                    ExitCode.Error,
-                    $"The rotation waits for {string.Join(", ", state.PendingMembers)}. It completes by itself when these members run, or "
-                    + "are removed.");
-            }
-
-            await Task.Delay(Backoff.Spread(PollInterval));
-        }
-
+        await WaitForMembersAsync(connection, invocation.Parsed.Duration("wait"));
         invocation.Output.Line(
             "All members use the new CA, and reject the old one. Clients trust the old one until you update them: "
             + "'coordctl context refresh', 'coordctl ca show --setting'. Make a backup, unless a backup worker runs.");
         return ExitCode.Success;
+    }
+
+    private static async Task WaitForMembersAsync(Connection connection, TimeSpan limit)
+    {
+        const string Outlook = "completes by itself when these members run, or are removed.";
+        var (began, shown) = (Stopwatch.GetTimestamp(), "");
+        while (await ReadAsync(connection) is var state && (state.IsRotating || state.PendingMembers.Count > 0))
+        {
+            var (pending, waited) = (string.Join(", ", state.PendingMembers), Stopwatch.GetElapsedTime(began));
+            if (pending.Length > 0 && waited > limit)
+            {
+                throw new CommandException(ExitCode.Error, $"The rotation waits for {pending}. It {Outlook}");
+            }
+
+            if (pending.Length > 0 && waited > QuietTime && pending != shown)
+            {
+                shown = pending;
+                await Console.Error.WriteLineAsync($"Waiting for {pending}. The rotation {Outlook}");
+            }
+
+            await Task.Delay(Backoff.Spread(PollInterval));
+        }
     }
 
     private static async Task CheckSettingsAsync(Invocation invocation)

@@ -71,6 +71,11 @@ public sealed class RenewalTests : IAsyncDisposable
         await Eventually.Returns(
             () => _site.TryAsync("ca", "rotate", "--wait=1s"),
             static run => run.Errors.Contains("waits for m3.", StringComparison.Ordinal));
+        await using (var waiting = _site.Begin("ca", "rotate", "--wait=1h"))
+        {
+            await waiting.Prints("Waiting for m3.");
+        }
+
         await _site.Machines[1].KillAsync();
         await _site.First.KillAsync();
         await Task.WhenAll(_site.Machines.Select(static machine => machine.StartAsync()));
