@@ -41,7 +41,8 @@ internal static partial class ApplicationChecks
         using var limit = new CancellationTokenSource(invocation.Connection.Timeout);
         var preview = new RoutePreview(await RoutingSources.ReadAsync(invocation.Client.Root, ProxyDocument.NameDefault, limit.Token));
         List<Finding> findings = [.. CheckBudgets(await store.Budgets.FindUsageAsync(string.Empty)), .. FindEvictedProxies(all)];
-        foreach (var name in applications.Union(await store.ListPublishedAsync()))
+        findings.AddRange((await store.ListPublishedAsync()).Except(applications).Select(DescribeLost));
+        foreach (var name in applications)
         {
             if (await store.IsOutdatedAsync(name))
             {
@@ -76,6 +77,16 @@ internal static partial class ApplicationChecks
 
         return findings;
     }
+
+    /// <summary>A restore has the keys of the last saved changes, but only the users and roles of the last full backup.</summary>
+    private static Finding DescribeLost(string name) => Finding.Warning(
+        Problem.ApplicationIsOutdated, name,
+        $"The application {name} does not exist, but still owns routes. A restore loses applications that are newer than the last backup.",
+        $"If it was removed on purpose, run 'coordctl app sync {name}'. Otherwise add it with its grants, and deploy the new setting:") with
+    {
+        Commands = [$"coordctl app add {name}"],
+        Page = Page,
+    };
 
     /// <summary>Evicted proxies keep serving their last routes, and cannot report that.</summary>
     private static IEnumerable<Finding> FindEvictedProxies(IEnumerable<Application> all) =>

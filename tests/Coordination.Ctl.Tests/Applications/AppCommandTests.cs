@@ -192,6 +192,22 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
         Assert.Contains("'shop' lacks the grant 'serve shop.example.org/pay'", explained.Output, StringComparison.Ordinal);
     }
 
+    /// <summary>A restore has the keys of the last saved changes, but the users of the last full backup.</summary>
+    [Fact]
+    public async Task The_doctor_advises_to_add_an_application_again_that_has_only_its_key()
+    {
+        await cluster.Run("app add late");
+        await cluster.Run("user delete late");
+        await cluster.Run("role delete coordination:app:late");
+
+        var advice = (await CtlProgram.Try(CtlProgram.Path, cluster.RootUrl, ["doctor", "--observe=100ms"])).Output;
+
+        Assert.Contains("The application late does not exist", advice, StringComparison.Ordinal);
+        Assert.Contains("coordctl app add late", advice, StringComparison.Ordinal);
+        await cluster.Run("app add late");
+        Assert.DoesNotContain("coordctl app add late", await AdviceAsync());
+    }
+
     [Fact]
     public async Task Proxies_and_backup_workers_need_no_administrator()
     {
