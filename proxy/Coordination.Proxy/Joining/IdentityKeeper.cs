@@ -44,7 +44,9 @@ internal sealed partial class IdentityKeeper(ProxySettings settings, StoreClient
         }
         catch (UnavailableException failure)
         {
-            throw new IOException("No member can be used. If the cluster was restored, start this proxy with a new token.", failure);
+            throw new IOException(
+                "No member can be used. Check the cluster. Only if a restore has changed its CA or all its addresses, start this proxy "
+                + "with a new token.", failure);
         }
     }
 
