@@ -61,7 +61,7 @@ internal static class MemberCommands
     private static async Task<int> RemoveAsync(Invocation invocation)
     {
         var id = ReadMember(invocation.Parsed);
-        await SeedCheck.WarnAsync(invocation.Connection, id);
+        await SeedCheck.RunAsync(invocation.Connection, id);
         var response = await invocation.Connection.CallAsync(
             (server, call) => server.Cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = id }, call));
         Write(invocation, response, response.Header, id, "removed from", response.Members);

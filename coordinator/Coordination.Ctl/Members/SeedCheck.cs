@@ -6,7 +6,11 @@ namespace Coordination.Ctl.Members;
 /// <summary>Names the connection settings that a removal leaves with one member or none.</summary>
 internal static class SeedCheck
 {
-    public static async Task WarnAsync(Connection connection, ulong removed)
+    /// <summary>Running clients read the members at least every ten seconds, and a new member can have got its vote just now.</summary>
+    private static readonly TimeSpan DiscoveryTime = TimeSpan.FromSeconds(12);
+
+    /// <summary>Warns, and gives running clients time to learn the other members if their settings lose the last one.</summary>
+    public static async Task RunAsync(Connection connection, ulong removed)
     {
         try
         {
@@ -18,14 +22,20 @@ internal static class SeedCheck
             var advice = authority.ClusterUrl.Length > 0
                 ? $"Add {authority.ClusterUrl} to the settings"
                 : "Give the settings the current members, or a DNS name from 'coordctl ca address',";
-            var affected = from setting in await connection.ListSettingsAsync()
-                           where !setting.HasClusterUrl && setting.Seeds.Count <= 2 && setting.Seeds.Contains(removed)
-                           group setting.User by setting.Seeds.Count == 1 ? "no member" : "only one member";
+            var affected = (await connection.ListSettingsAsync())
+                .Where(setting => !setting.HasClusterUrl && setting.Seeds.Count <= 2 && setting.Seeds.Contains(removed))
+                .ToLookup(static setting => setting.Seeds.Count - 1, static setting => setting.User);
             foreach (var users in affected)
             {
                 await Console.Error.WriteLineAsync(
-                    $"warning: this removal leaves {users.Key} in the original connection settings of: {string.Join(", ", users)}. "
-                    + $"{advice} before these clients restart.");
+                    $"warning: this removal leaves {(users.Key == 0 ? "no" : "only one")} member in the original connection settings of: "
+                    + $"{string.Join(", ", users)}. {advice} before these clients restart.");
+            }
+
+            if (affected.Contains(0))
+            {
+                await Console.Error.WriteLineAsync($"Waiting {DiscoveryTime.TotalSeconds} s for running clients to find the other members.");
+                await Task.Delay(DiscoveryTime);
             }
         }
         catch (RpcException)
