@@ -63,13 +63,23 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
     }
 
     /// <summary>Opens another connection, which the caller disposes.</summary>
+    public Connection Connect() => Connect(ReadAddresses(Options), skipped: 0);
+
+    /// <summary>
+    /// Opens a connection to the endpoints of <see cref="Client"/>, in its order. They include the current members, which a command needs
+    /// if it runs for longer than the configured machines.
+    /// </summary>
     /// <param name="skipped">The number of servers that are tried last instead of first.</param>
-    public Connection Connect(int skipped = 0)
+    public Connection ConnectLikeClient(int skipped)
     {
-        var options = Options;
-        var servers = ReadAddresses(options);
+        var ranked = Client.Connections.Endpoints.Rank(preferred: null).Select(static address => (Name: $"{address}", Address: address));
+        return Connect([.. ranked.UnionBy(ReadAddresses(Options), static server => server.Address)], skipped);
+    }
+
+    private Connection Connect(IReadOnlyList<(string Name, Uri Address)> servers, int skipped)
+    {
         var first = skipped % Math.Max(1, servers.Count);
-        return new Connection([.. servers.Skip(first), .. servers.Take(first)], options, Settings.Duration("command-timeout"));
+        return new Connection([.. servers.Skip(first), .. servers.Take(first)], Options, Settings.Duration("command-timeout"));
     }
 
     private IReadOnlyList<(string Name, Uri Address)> ReadAddresses(CoordinationClientOptions options)

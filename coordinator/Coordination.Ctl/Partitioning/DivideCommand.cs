@@ -61,6 +61,8 @@ internal static class DivideCommand
 
     private static async Task RepeatAsync(Invocation invocation, TimeSpan every, QuietTimes quiet, CancellationToken stopping)
     {
+        // This client has no session, which would notify it of new members.
+        using var discovery = invocation.Client.Connections.Members?.BeginWatch();
         for (var failures = 0; ;)
         {
             try
@@ -80,7 +82,7 @@ internal static class DivideCommand
     private static async Task CheckAsync(Invocation invocation, int firstServer, QuietTimes quiet, CancellationToken stopping)
     {
         // Each check signs in again, because tokens expire.
-        using var connection = invocation.Connect(firstServer);
+        using var connection = invocation.ConnectLikeClient(firstServer);
         var parsed = invocation.Parsed;
         await Console.Error.WriteLineAsync($"Counting the writes for {parsed.Text("observe")} ...");
         var proposals = await new Division(connection, parsed[0], parsed.Number("max-bytes"), parsed.Number("max-writes"), quiet)

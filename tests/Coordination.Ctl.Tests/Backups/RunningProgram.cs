@@ -47,6 +47,17 @@ internal sealed class RunningProgram : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns all lines so far, for the message of a failure.</summary>
+    public string ReadOutput()
+    {
+        while (_lines.Reader.TryRead(out var line))
+        {
+            _read.AppendLine(line);
+        }
+
+        return _read.ToString();
+    }
+
     public void Send(int signal) => Signal.Send(_process.Id, signal);
 
     /// <summary>Sends SIGTERM, and returns the exit code.</summary>

@@ -218,5 +218,5 @@ internal sealed class BackupWorker(
         return record;
     }
 
-    private Connection Connect() => invocation.Connect(_firstServer);
+    private Connection Connect() => invocation.ConnectLikeClient(_firstServer);
 }
