@@ -72,7 +72,8 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
     /// <param name="skipped">The number of servers that are tried last instead of first.</param>
     public Connection ConnectLikeClient(int skipped)
     {
-        var ranked = Client.Connections.Endpoints.Rank(preferred: null).Select(static address => (Name: $"{address}", Address: address));
+        var ranked = Client.Connections.Endpoints.Rank(preferred: null)
+            .Select(static address => (Name: EndpointAddress.WithoutUser(address.OriginalString), Address: address));
         return Connect([.. ranked.UnionBy(ReadAddresses(Options), static server => server.Address)], skipped);
     }
 

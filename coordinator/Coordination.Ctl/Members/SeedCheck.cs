@@ -34,7 +34,7 @@ internal static class SeedCheck
 
             if (affected.Contains(0))
             {
-                await Console.Error.WriteLineAsync($"Waiting {DiscoveryTime.TotalSeconds} s for running clients to find the other members.");
+                await Console.Error.WriteLineAsync($"Waiting {DiscoveryTime.TotalSeconds} s for clients to find the other members.");
                 await Task.Delay(DiscoveryTime);
             }
         }

@@ -29,7 +29,7 @@ public sealed class WorkerTests : IAsyncDisposable
         await _site.First.StartAsync("--init");
         await AddMembersAsync();
         await using var worker = _site.Begin(
-            $"--endpoints={_site.First.ClientUrl}", "partitions", "divide", "tenants/", "--every=1ms", "--observe=1s", "--max-bytes=150000");
+            $"--endpoints={_site.First.ClientUrl}", "partitions", "divide", "tenants/", "--every=1s", "--observe=1s", "--max-bytes=150000");
         await worker.Prints("Counting the writes");
 
         await RemoveFirstAsync();
