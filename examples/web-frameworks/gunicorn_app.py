@@ -26,6 +26,7 @@ def app(environ, start_response):
 
 
 def settle(leadership):
+    # Start no child process here: gunicorn's master would take its exit code for that of a worker.
     while not leadership.wait_lost(10):
         os.write(1, b"Settling payments\n")
 

@@ -87,6 +87,15 @@ class BaseLock:
     def _own(self, work: object, runner: Literal["with_lock", "run_as_leader"]) -> None:
         self._is_lenient, self._runner = False, runner
         self._scope.packages.add(str(getattr(getattr(work, "func", work), "__module__", None)).partition(".")[0])
+        self._position.lost.subscribe(lambda: self._loop.post(lambda: spawn(self._stop_processes())))
+
+    async def _stop_processes(self) -> None:
+        """Work that waits for a process cannot notice the loss. The release continues this."""
+        while not self._releasing:
+            for job in self._scope.find_jobs():
+                if job.kind == "process":
+                    job.stop()
+            await asyncio.sleep(_STOP_SECONDS)
 
     def _begin_release(self) -> Call[None]:
         """Returns the call that waits for the release. The release itself cannot be cancelled."""

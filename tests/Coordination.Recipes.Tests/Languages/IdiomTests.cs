@@ -23,7 +23,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [Theory, InlineData("fork"), InlineData("asyncio"), InlineData("threads"), InlineData("collected"), InlineData("frozen")]
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
     [InlineData("shielded"), InlineData("batch"), InlineData("leftovers"), InlineData("tasks"), InlineData("join")]
-    [InlineData("shell"), InlineData("exit"), InlineData("handed"), InlineData("released"), InlineData("libraries")]
+    [InlineData("shell"), InlineData("exit"), InlineData("handed"), InlineData("released"), InlineData("libraries"), InlineData("children")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio");

@@ -62,7 +62,7 @@ class Job:
     def __init__(self, kind: str, scopes: set[JobScope], *forwarders: str) -> None:
         """:param forwarders: The modules that start it for their caller."""
         package, place = _find_caller(forwarders)
-        self.name, self.scopes, self.starter = f"a {kind} from {place}", scopes, id(find_runner())
+        self.kind, self.name, self.scopes, self.starter = kind, f"a {kind} from {place}", scopes, id(find_runner())
         #: Libraries start endless tasks and threads on first use, which are not a lock's work.
         self.is_own = any(package in scope.packages for scope in scopes) and package not in sys.stdlib_module_names
         #: Whether it may be meant for only one of several locks, which no `with` has entered.

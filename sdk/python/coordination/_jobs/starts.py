@@ -31,8 +31,11 @@ def install() -> None:
         _wrap(importlib.import_module("anyio.to_thread"), "run_sync", _submit_to_anyio)
     if loop := asyncio._get_running_loop():
         _wrap(loop, "create_task", _start_task)
-        _wrap(loop, "subprocess_exec", processes.start_async)
-        _wrap(loop, "subprocess_shell", processes.start_async)
+
+    # The class covers a loop that the work starts. The running loop can be of another class, as with uvloop.
+    for owner in filter(None, (asyncio.BaseEventLoop, loop)):
+        _wrap(owner, "subprocess_exec", processes.start_async)
+        _wrap(owner, "subprocess_shell", processes.start_async)
 
 
 def _wrap(owner: object, name: str, track: Callable[..., object]) -> None:

@@ -423,6 +423,45 @@ async def case_shell():
         await asyncio.wait_for(own.run_as_leader(name, lead), 20)
 
 
+def case_children():
+    # The shell's child runs until its input is closed, or until it is terminated.
+    script = "exec 3<&0; (echo started; cat <&3; true) & wait"
+
+    def start():
+        shell = subprocess.Popen(script, shell=True, stdin=reader, stdout=subprocess.PIPE)
+        shell.stdout.readline()
+        return shell
+
+    def wait_through_loss(lock, kills_shell):
+        with start() as shell:
+            if kills_shell:
+                shell.kill()
+                shell.wait()
+            remove(lock)
+            shell.communicate(timeout=30)
+
+    def kill_in_block():
+        with client.lock(name), start() as shell:
+            shell.kill()
+
+    async def kill_in_new_loop():
+        shell = await asyncio.create_subprocess_shell(script, stdin=reader, stdout=subprocess.PIPE)
+        await shell.stdout.readline()
+        shell._transport.close()
+        while shell.returncode is None:
+            await asyncio.sleep(0.01)
+
+    for kills_shell in (False, True):
+        reader, writer = os.pipe()
+        raises(LockLostError, "^", client.with_lock, name, lambda lock: wait_through_loss(lock, kills_shell))
+    for work in (kill_in_block, lambda: client.with_lock(name, lambda _: asyncio.run(kill_in_new_loop()))):
+        reader, writer = os.pipe()
+        work()
+        assert is_held()
+        os.close(writer)
+        assert_released()
+
+
 def case_exit():
     def fail():
         with suppress(KeyError), client, client.lock(name):
