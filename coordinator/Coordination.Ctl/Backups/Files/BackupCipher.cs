@@ -13,6 +13,8 @@ namespace Coordination.Ctl.Backups.Files;
 /// </summary>
 internal sealed class BackupCipher(byte[] key)
 {
+    public const string WrongKey = "it was encrypted with another key than that in --encryption-key-file";
+
     public const int ChunkBytes = 64 * 1024;
 
     private const int KeyBytes = 32;
@@ -116,7 +118,7 @@ internal sealed class BackupCipher(byte[] key)
         var salt = header[Magic.Length..^CheckBytes];
         return header.AsSpan().EndsWith(DeriveCheck(salt))
             ? salt
-            : throw new InvalidDataException("it was encrypted with another key than that in --encryption-key-file");
+            : throw new InvalidDataException(WrongKey);
     }
 
     /// <summary>Returns the bytes that distinguish a wrong key from a damaged chunk.</summary>

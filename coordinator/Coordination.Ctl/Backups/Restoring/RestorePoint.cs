@@ -151,6 +151,13 @@ internal sealed class RestorePoint : IDisposable
     /// <summary>Names the newest state that does not need a file. The operator decides, because that state lacks later writes.</summary>
     private CommandException PointToOlder(BackupFile unusable, Exception failure)
     {
+        // The previous state most likely has the same key.
+        if (failure.Message.Contains(BackupCipher.WrongKey, StringComparison.Ordinal))
+        {
+            return new CommandException(
+                ExitCode.Error, $"{failure.Message} Give the key of that time, or choose a state that has this key with --at.");
+        }
+
         var older = _points.LastOrDefault(
             point => point.Time < _last.Time && (point.Backup != unusable.Backup || point.Time < unusable.Time));
         return new CommandException(ExitCode.Error, $"{failure.Message} {Advise(older)}");

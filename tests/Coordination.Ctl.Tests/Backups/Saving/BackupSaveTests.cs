@@ -47,7 +47,7 @@ public sealed class BackupSaveTests
         Assert.All(
             Directory.GetFiles(site.Place), static file => Assert.DoesNotContain("top secret", File.ReadAllText(file, Encoding.Latin1)));
         Assert.Contains("is encrypted. Give its key", await site.Fail("export", site.PathOf("plain.db")));
-        Assert.Contains("another key", await site.Fail("export", site.PathOf("plain.db"), site.CreateKey("other")));
+        Assert.Matches("another key.*Give the key of that", await site.Fail("export", site.PathOf("plain.db"), site.CreateKey("other")));
         await using var restored = await site.Restore(key);
         Assert.Equal("password\ntop secret\n", await CtlProgram.Run(restored.Url, "--user=root:secret", "get", "password"));
         Assert.NotEqual(0, (await CtlProgram.Try(CtlProgram.Path, restored.Url, ["get", "password"])).ExitCode);
