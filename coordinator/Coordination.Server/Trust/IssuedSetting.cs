@@ -32,7 +32,7 @@ internal sealed record IssuedSetting(string User, long Generation, IReadOnlyList
 
         IssuedSetting Get(string user) => Find(known, user) switch
         {
-            // A setting that has stopped working was named by coordctl, and is assumed to be updated as the command advised.
+            // A setting that has stopped working was named by coordctl or in the log, and is assumed to be updated as advised.
             { } stored => new(
                 user, stored.Generation < authority.OldestGeneration ? authority.Generation - 1 : stored.Generation,
                 stored.Urls.Intersect(reachable).Any() ? stored.Urls : current),
@@ -40,6 +40,12 @@ internal sealed record IssuedSetting(string User, long Generation, IReadOnlyList
             null => new(user, authority.OldestGeneration, [.. current.Where(url => user == StoredRole.Root || url != clusterUrl)]),
         };
     }
+
+    /// <summary>Returns the users whose stored URLs are replaced, because none of them leads to the cluster any more.</summary>
+    public static IEnumerable<string> FindStranded(MetadataSnapshot known, IEnumerable<IssuedSetting> settings) =>
+        from setting in settings
+        where Find(known, setting.User) is { Urls.Count: > 0 } stored && !stored.Urls.SequenceEqual(setting.Urls)
+        select setting.User;
 
     /// <summary>Returns the writes that make the rows match the settings. Each fails if its row has changed.</summary>
     public static IEnumerable<MetadataWrite> GetWrites(MetadataSnapshot known, IEnumerable<IssuedSetting> settings)

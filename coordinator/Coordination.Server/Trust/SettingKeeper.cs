@@ -9,17 +9,18 @@ namespace Coordination.Server.Trust;
 /// Stores an <see cref="IssuedSetting"/> for each user. Runs on every member from its creation until it is disposed, because the leader
 /// can have an earlier release.
 /// </summary>
-internal sealed class SettingKeeper : IAsyncDisposable
+internal sealed partial class SettingKeeper : IAsyncDisposable
 {
     private const int WritesMax = 64;
 
     private readonly PartitionReplica _home;
     private readonly ClusterMembers _members;
+    private readonly ILogger<SettingKeeper> _logger;
     private readonly BackgroundTask _task;
 
     public SettingKeeper(PartitionReplica home, ClusterMembers members, TimeProvider time, ILogger<SettingKeeper> logger)
     {
-        (_home, _members) = (home, members);
+        (_home, _members, _logger) = (home, members, logger);
         _task = BackgroundTask.Start("recording connection settings", RunAsync, time, logger);
     }
 
@@ -30,9 +31,15 @@ internal sealed class SettingKeeper : IAsyncDisposable
     {
         var known = _home.Metadata.Current;
         var members = _members.Read(known);
-        MetadataWrite[] writes = TrustRows.FindAuthority(known) is { } authority && members.Any(static member => member.HasStarted)
-            ? [.. IssuedSetting.GetWrites(known, IssuedSetting.GetAll(known, authority, members)).Take(WritesMax)]
-            : [];
+        IssuedSetting[]? settings = TrustRows.FindAuthority(known) is { } authority && members.Any(static member => member.HasStarted)
+            ? [.. IssuedSetting.GetAll(known, authority, members)]
+            : null;
+        if (string.Join(", ", IssuedSetting.FindStranded(known, settings ?? [])) is [_, ..] users)
+        {
+            LogStranded(users);
+        }
+
+        MetadataWrite[] writes = settings is null ? [] : [.. IssuedSetting.GetWrites(known, settings).Take(WritesMax)];
         if (writes.Length > 0)
         {
             // A failed condition also means that the metadata has changed.
@@ -41,4 +48,10 @@ internal sealed class SettingKeeper : IAsyncDisposable
 
         await _home.Metadata.WaitForChangeAsync(known.Version, stopping);
     }
+
+    [LoggerMessage(
+        8721, LogLevel.Warning,
+        "no address in the original connection settings of these users leads to a member any more: {Users}; give the settings the "
+        + "current members, or a DNS name from 'coordctl ca address', before these clients restart")]
+    private partial void LogStranded(string users);
 }

@@ -59,6 +59,8 @@ public sealed class MoveTests : IAsyncDisposable
         await _site.RunAsync("context", "refresh", context, $"--endpoints={members[0].ClientUrl}");
         Assert.Equal("a\n1", await _site.RunAsync("get", "a"));
         Assert.Equal(ids, await ListIdsAsync(members));
+        await Eventually.Holds(
+            () => exchanges || members.Any(static member => member.Output.Contains("any more: root;", StringComparison.Ordinal)));
 
         // The addresses are recorded, so the next start needs no seeds.
         await Task.WhenAll(members.Select(static member => member.KillAsync()));
