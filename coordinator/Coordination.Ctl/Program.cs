@@ -32,8 +32,10 @@ internal static class Program
         {
             if (failure is RpcException { Status.DebugException: UnreachableServerException reason })
             {
-                await Console.Error.WriteLineAsync(
-                    $"No server responds ({reason.Message}). Check --endpoints and that a server runs there.");
+                var advice = reason.Message.Contains("unknown authority", StringComparison.Ordinal)
+                    ? "Check --cacert, or give the setting the current CA from 'coordctl ca show --setting'."
+                    : "Check --endpoints and that a server runs there.";
+                await Console.Error.WriteLineAsync($"No server responds ({reason.Message}). {advice}");
             }
             else if (failure is RpcException error && Client.CallFailure.FindCause(error) is { } cause)
             {

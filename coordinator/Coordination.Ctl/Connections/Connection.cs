@@ -165,7 +165,8 @@ internal sealed class Connection : IDisposable
             }
             catch (RpcException error) when (CallFailure.KindOf(error) == FailureKind.NotDone)
             {
-                unreachable = error;
+                // A rejected certificate explains more than another address at which nothing runs.
+                unreachable = unreachable is not null && IsCertificateRejected(unreachable) ? unreachable : error;
                 if (only is null)
                 {
                     Leave(server);
@@ -173,7 +174,7 @@ internal sealed class Connection : IDisposable
 
                 if (only is not null || failures % Servers.Count == Servers.Count - 1)
                 {
-                    await DelayAsync(error, cancellationToken);
+                    await DelayAsync(unreachable, cancellationToken);
                 }
             }
             catch (RpcException error) when (hasOldToken && CallFailure.IsTokenRejected(error.Status))
@@ -240,6 +241,9 @@ internal sealed class Connection : IDisposable
             throw new CommandException(ExitCode.BadConnection, ErrorText.Of(error));
         }
     }
+
+    private static bool IsCertificateRejected(RpcException error) =>
+        CallFailure.ReasonOf(error).Contains("x509: ", StringComparison.Ordinal);
 
     /// <summary>Waits before the next attempt.</summary>
     private static async Task DelayAsync(RpcException error, CancellationToken cancellationToken)

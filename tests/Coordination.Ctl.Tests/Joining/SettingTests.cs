@@ -27,6 +27,8 @@ public sealed class SettingTests : IAsyncDisposable
         await _site.RunAsync($"--endpoints={updated}", "get", "first/a");
         await _site.RunAsync($"--endpoints={second}", "get", "second/a");
         await ExpectRefusalAsync("unknown authority", $"--endpoints={first}", "--command-timeout=5s", "get", "first/a");
+        var withLostMember = first.Replace("#", $",https://127.0.0.1:{ReservedPorts.Next()}#", StringComparison.Ordinal);
+        await ExpectRefusalAsync("ca show --setting", $"--endpoints={withLostMember}", "--command-timeout=5s", "get", "first/a");
         await ExpectRefusalAsync("this rotation: second. ", "ca", "rotate");
     }
 
