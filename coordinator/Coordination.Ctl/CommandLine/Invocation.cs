@@ -12,6 +12,7 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
     private Connection? _connection;
     private CoordinationClient? _client;
     private CoordinationClientOptions? _options;
+    private IDisposable? _discovery;
     private Output? _output;
     private ParsedArguments? _settings;
 
@@ -55,11 +56,19 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _discovery?.Dispose();
         _connection?.Dispose();
         if (_client is not null)
         {
             await _client.DisposeAsync();
         }
+    }
+
+    /// <summary>Reads the members regularly, for a command that runs for long and has no session that would name new ones.</summary>
+    public void FollowMembers()
+    {
+        _discovery ??= Client.Connections.Members?.BeginWatch();
+        Connection.Discovered = Client.Connections.Endpoints;
     }
 
     /// <summary>Opens another connection, which the caller disposes.</summary>

@@ -20,6 +20,7 @@ internal sealed class Connection : IDisposable
 
     private readonly CoordinationClientOptions _options;
     private readonly SemaphoreSlim _signingIn = new(1);
+    private readonly Lock _adding = new();
     private Metadata? _headers;
     private int _current;
 
@@ -33,6 +34,9 @@ internal sealed class Connection : IDisposable
 
     /// <summary>Gets the servers, in the order of <c>--endpoints</c>.</summary>
     public IReadOnlyList<ServerEndpoint> Servers { get; private set; }
+
+    /// <summary>Gets or sets the endpoints of a client, whose discovered members are added to the servers. The client owns them.</summary>
+    public EndpointPool? Discovered { get; set; }
 
     /// <summary>Gets the server for the next call.</summary>
     public ServerEndpoint Current => Servers[_current];
@@ -128,7 +132,7 @@ internal sealed class Connection : IDisposable
 
     public void Dispose()
     {
-        foreach (var server in Servers)
+        foreach (var server in Servers.Where(static server => !server.IsDiscovered))
         {
             server.Calls.Dispose();
         }
@@ -140,6 +144,16 @@ internal sealed class Connection : IDisposable
     private IEnumerable<string> SelectUsable(IEnumerable<string> urls) => urls
         .GroupBy(url => Uri.TryCreate(url, UriKind.Absolute, out var address) && _options.FindTlsError(address) is null)
         .OrderByDescending(static usable => usable.Key).Take(1).SelectMany(static best => best);
+
+    /// <summary>Only appends, so the index of the current server stays valid.</summary>
+    private void AddDiscovered(EndpointPool pool)
+    {
+        var members = pool.All.Select(static member => new ServerEndpoint(member.Address.Authority, member) { IsDiscovered = true });
+        lock (_adding)
+        {
+            Servers = [.. Servers, .. members.ExceptBy(Servers.Select(static one => one.Calls.Address), static one => one.Calls.Address)];
+        }
+    }
 
     /// <summary>Selects the next server, unless a concurrent call has already done so.</summary>
     private void Leave(ServerEndpoint failed)
@@ -158,6 +172,11 @@ internal sealed class Connection : IDisposable
         var hasOldToken = User is not null && _headers is not null;
         for (var failures = 0; ; failures++)
         {
+            if (Discovered is { } pool)
+            {
+                AddDiscovered(pool);
+            }
+
             var server = only ?? Current;
             try
             {

@@ -73,6 +73,7 @@ internal static class WatchCommand
     private static async Task FollowAsync(Invocation invocation, WatchArguments watch)
     {
         var output = invocation.Output;
+        invocation.FollowMembers();
         await foreach (var response in WatchFollower.FollowAsync(invocation.Connection, watch.Request))
         {
             if (response.Canceled)

@@ -23,6 +23,7 @@ internal static class KeepAliveCommand
         var lease = LeaseCommands.ReadLease(invocation.Parsed, "lease keep-alive command needs lease ID as argument");
         var isOnce = invocation.Parsed.Is("once");
         var connection = invocation.Connection;
+        invocation.FollowMembers();
         var ttl = TimeSpan.Zero;
         while (true)
         {

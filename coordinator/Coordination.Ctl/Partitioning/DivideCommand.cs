@@ -61,8 +61,7 @@ internal static class DivideCommand
 
     private static async Task RepeatAsync(Invocation invocation, TimeSpan every, QuietTimes quiet, CancellationToken stopping)
     {
-        // This client has no session, which would notify it of new members.
-        using var discovery = invocation.Client.Connections.Members?.BeginWatch();
+        invocation.FollowMembers();
         for (var failures = 0; ;)
         {
             try

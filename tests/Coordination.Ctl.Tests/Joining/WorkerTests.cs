@@ -39,6 +39,24 @@ public sealed class WorkerTests : IAsyncDisposable
         await worker.Prints("Reading the keys of partition 0");
     }
 
+    [Fact]
+    public async Task A_watch_and_renewals_follow_the_members()
+    {
+        await _site.First.StartAsync("--init");
+        await AddMembersAsync();
+        var lease = (await _site.RunAsync("lease", "grant", "120")).Split(' ')[1];
+        await _site.RunAsync("put", "config/a", "earlier", $"--lease={lease}");
+        await using var watch = _site.Begin($"--endpoints={_site.First.ClientUrl}", "watch", "config/a", "--rev=1");
+        await using var renewals = _site.Begin($"--endpoints={_site.First.ClientUrl}", "lease", "keep-alive", lease);
+        await Task.WhenAll(watch.Prints("earlier"), renewals.Prints("keepalived"));
+
+        await RemoveFirstAsync();
+        await _site.RunAsync("lease", "revoke", lease);
+
+        await watch.Prints("DELETE");
+        await renewals.Prints("expired or revoked");
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task AddMembersAsync()
