@@ -10,7 +10,7 @@ namespace Coordination.Ctl.Backups.Restoring;
 /// </summary>
 internal static class RestoredUsers
 {
-    /// <summary>Opens the last backup between a state's own backup and its time; null if there is none that can be used.</summary>
+    /// <summary>Opens the newest full backup that was made during the state's changes. Returns null if none is readable.</summary>
     /// <param name="archive">The place.</param>
     /// <param name="state">The last file of the state.</param>
     /// <param name="open">Restores a snapshot.</param>
