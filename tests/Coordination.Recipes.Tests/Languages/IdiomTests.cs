@@ -32,9 +32,9 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
         Assert.True(run.Errors.Length == 0, run.Errors);
     }
 
-    [Fact]
-    public async Task Node_keeps_a_lock_whose_work_continues_after_the_close() =>
-        Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", "resumed", Endpoints)).Errors);
+    [Theory, InlineData("resumed"), InlineData("children"), InlineData("leftovers")]
+    public async Task A_case_passes_in_Node(string name) =>
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 
     [Theory, InlineData("commonjs"), InlineData("node16"), InlineData("nodenext")]
     public async Task TypeScript_compiles_and_loads_the_package(string setting)

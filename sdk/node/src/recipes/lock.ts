@@ -1,6 +1,7 @@
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController } from "../signals.js";
 import type { Position } from "./position.js";
+import { Scope } from "./scope.js";
 
 const RELEASED = new CoordinationError("the lock was released");
 
@@ -23,6 +24,9 @@ export class Lock implements AsyncDisposable {
 
   /** @internal */
   readonly position: Position;
+
+  /** @internal */
+  readonly scope = new Scope();
 
   readonly #onEnd: () => void;
   readonly #letExit: () => void;
@@ -48,7 +52,7 @@ export class Lock implements AsyncDisposable {
   get signal(): AbortSignal {
     this.#stop ??= createController();
     if (this.isLost) {
-      this.#stop.abort(this.#stopped!.reason);
+      this.#abort();
     }
 
     return this.#stop.signal;
@@ -78,28 +82,44 @@ export class Lock implements AsyncDisposable {
     }
   }
 
-  /** Releases the lock, or resigns. Call it also after a loss. It never rejects: without a response, the lock expires. */
+  /**
+   * Releases the lock, or resigns. Call it also after a loss. It never rejects: without a response, the lock expires.
+   * It first waits for the child processes that the lock's signal has stopped.
+   */
   release(): Promise<void> {
-    this.position.check();
-    this.stop(RELEASED);
-    return (this.#releasing ??= this.position.context.retaining(this.#release()));
+    return this.releaseAfterJobs(!this.isLost);
   }
 
   /** `await using` reads this when its scope begins. */
   get [Symbol.asyncDispose](): () => Promise<void> {
     this.isScoped = true;
+    this.scope.enter();
     return () => this.release();
+  }
+
+  /** @internal See `Scope.close`. */
+  releaseAfterJobs(isDone: boolean): Promise<void> {
+    this.position.check();
+    this.stop(RELEASED);
+    return (this.#releasing ??= this.position.context.retaining(this.#release(isDone)));
   }
 
   /** @internal Signals the work. The lock stays held. */
   stop(reason: unknown): void {
     this.#stopped ??= { reason };
-    this.#stop?.abort(this.#stopped.reason);
+    this.#abort();
     this.#letExit();
   }
 
-  async #release(): Promise<void> {
+  #abort(): void {
+    if (this.#stop?.signal.aborted === false) {
+      this.scope.signal(() => this.#stop!.abort(this.#stopped!.reason));
+    }
+  }
+
+  async #release(isDone: boolean): Promise<void> {
     this.position.onLoss = undefined;
+    await this.scope.close(this.position, isDone);
     for (const step of this.beforeRelease) {
       await step();
     }
@@ -111,6 +131,7 @@ export class Lock implements AsyncDisposable {
   #lose(): void {
     const loss = (this.loss = new LockLostError(this.position.loss));
     this.stop(loss);
+    this.scope.terminateDescendants();
 
     // A callback that throws must not interrupt the session, or the other callbacks.
     this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => callback(loss)));

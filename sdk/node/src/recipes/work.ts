@@ -30,7 +30,7 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
       throw lock.signal.reason;
     }
 
-    const result = checkResult(await work(lock));
+    const result = checkResult(await lock.scope.run(() => work(lock)));
     if (lock.isLost && lock.loss) {
       throw lock.loss;
     }
@@ -40,7 +40,7 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
     throw lock.loss && isCausedBy(lock.signal, error) ? lock.loss : error;
   } finally {
     unsubscribe();
-    await lock.release();
+    await lock.releaseAfterJobs(false);
   }
 }
 

@@ -1,8 +1,11 @@
 // The ways in which Node programs use the client. The arguments are the name of a case and the endpoints.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { exec, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { Client, LockBusyError, LockLostError } from "coordination-client";
+import { promisify } from "node:util";
+import { Worker } from "node:worker_threads";
+import { background, Client, LockBusyError, LockLostError } from "coordination-client";
 
 const [name, endpoints] = [`node-${process.argv[2]}`, process.argv[3]];
 const warnings = [];
@@ -10,6 +13,29 @@ const client = new Client({ endpoints, stopTimeoutMs: 200, onWarning: (warning) 
 const other = new Client({ endpoints });
 const stopped = (lock) => lock.signal.aborted || once(lock.signal, "abort");
 const remove = (lock) => fetch(`${endpoints.split(",")[0]}/v3/kv/deleterange`, { method: "POST", body: `{"key":"${btoa(lock.key)}"}` });
+
+/** Asserts that a call keeps the lock until `finish` ends its work. */
+async function assertHeldUntil(call, finish) {
+  const ended = call.catch(() => {});
+  equal(await other.tryLock(name, { waitMs: 250 }), null);
+  finish();
+  await ended;
+  await (await other.tryLock(name)).release();
+}
+
+// The shell's child runs until the test closes its connection, or until it is terminated.
+const script = () => `bash -c 'exec cat </dev/tcp/127.0.0.1/${server.address().port}'; true`;
+const connected = async () => (await once(server, "connection"))[0].resume();
+
+/** Like `await using`, which Node 20 lacks. */
+async function using(lock, work) {
+  const dispose = lock[Symbol.asyncDispose];
+  try {
+    return await work(lock);
+  } finally {
+    await dispose.call(lock);
+  }
+}
 
 // As in a service, the event loop is never empty.
 const server = createServer().listen(0, "127.0.0.1");
@@ -42,6 +68,54 @@ await {
     await own.close();
     equal(await other.tryLock(name, { waitMs: 500 }), null);
     await lock.release();
+  },
+  async children() {
+    const run = ({ signal }) => promisify(execFile)("sh", ["-c", script()], { signal });
+    const unscoped = async (own) => {
+      const lock = await own.lock(name);
+      await run(lock).finally(() => lock.release());
+    };
+    for (const start of [
+      (own) => own.withLock(name, run), unscoped, async (own) => using(await own.lock(name), run),
+      async (own) => using(await own.lock(name), (lock) => Promise.race([promisify(exec)(script()), stopped(lock)])),
+    ]) {
+      const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: (warning) => warnings.push(warning.message) });
+      const [call, child] = [start(own).catch(() => {}), await connected()];
+      await own.close();
+      await assertHeldUntil(call, () => child.end());
+    }
+
+    ok(warnings.some((warning) => /waits for the process sh .*background/.test(warning)));
+
+    // After a loss, the client terminates what the killed shell has left, and the next work follows its end.
+    const drain = ({ signal }) => new Promise((end) => spawn(script(), { shell: true, signal }).on("error", () => {}).on("close", end));
+    const counts = [];
+    await client.runAsLeader(name, async (leadership) => {
+      const start = [run, drain][counts.push(await promisify(server.getConnections).call(server)) - 1];
+      await (start && Promise.all([start(leadership), connected().then(() => remove(leadership))]));
+    });
+    deepEqual(counts, [0, 0, 0]);
+  },
+  async leftovers() {
+    let started, finish;
+    for (const work of [
+      () => [spawn("cat", { detached: true }), (child) => child.stdin.end()],
+      () => [new Worker("setInterval(() => {}, 1000)", { eval: true }), (worker) => worker.terminate()],
+    ]) {
+      const { call } = await new Promise((resolve) => {
+        const own = client.withLock(name, () => void (([started, finish] = work()), resolve({ call: own })));
+      });
+      await assertHeldUntil(call, () => finish(started));
+    }
+
+    const children = [await client.withLock(name, () => background(() => spawn("cat")))];
+    await client.withLock(name, () => children[children.push(spawn("cat")) - 1].unref());
+    await rejects(client.withLock(name, () => promisify(execFile)("./missing")), /ENOENT/);
+
+    // A program for release 0.3 can start a server under a lock.
+    children.push(await using(await client.lock(name), () => spawn("cat")));
+    await (await other.tryLock(name)).release();
+    children.forEach((child) => child.stdin.end());
   },
   async loss() {
     await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);

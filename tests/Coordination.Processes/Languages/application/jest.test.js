@@ -1,7 +1,9 @@
+const { spawn } = require("node:child_process");
 const { Client } = require("coordination-client");
 
 test("the client works in Jest's sandbox", async () => {
   const client = new Client({ endpoints: process.env.COORDINATION_ENDPOINTS });
   expect(await client.withLock("jest", (lock) => lock.isLost)).toBe(false);
+  expect((await client.withLock("jest", () => spawn("sleep", ["0.1"]))).exitCode).toBe(0);
   await client.close();
 }, 60_000);
