@@ -3,6 +3,7 @@ import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
+import type { Caller } from "./caller.js";
 import { Lock } from "./lock.js";
 
 /** The locks and waits of a client, and the rule for closing it: nothing is released while its work may still run. */
@@ -38,9 +39,10 @@ export class Holds {
   }
 
   /** Signals all work, and waits for it until the stop timeout. The connection closes after the last release. */
-  async close(): Promise<void> {
+  async close(caller: Caller): Promise<void> {
     const { context } = this;
     this.#locks.forEach((lock) => lock.stop(context.closing.signal.reason));
+    this.#locks.forEach((lock) => !lock.isScoped && lock.caller && caller.ends(lock.caller) && void lock.release());
 
     // An empty event loop proves that no work runs, but only the second time: work can await this call, or start in `beforeExit`.
     let onEmpty!: () => void;
@@ -60,15 +62,10 @@ export class Holds {
     await Promise.race([empty, timely.then((isReleased) => (isReleased ? closed : this.#reportOverdue()))]);
   }
 
-  /** Programs for release 0.3 resign by closing the client, so a leadership without a scope must end by itself. */
   #reportOverdue(): void {
+    const outcome = "it stays held until its work releases it, or the process ends";
     for (const lock of this.#locks) {
-      const expires = !lock.isScoped && lock.key.startsWith("elections/");
-      const outcome = expires ? "it is left to expire" : "it stays held until its work releases it, or the process ends";
       this.context.warn(`${lock.key} was not released within ${this.context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
-      if (expires) {
-        lock.position.lose("the client was closed before the leadership was released");
-      }
     }
   }
 }

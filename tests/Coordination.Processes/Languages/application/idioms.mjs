@@ -53,12 +53,34 @@ await {
   },
   async unreleased() {
     const [leadership, lock] = [await client.campaign(name, "me"), await client.lock(name, { ttlMs: 3000 })];
-    await Promise.all([client.close(), new Promise((resolve) => leadership.onLost(resolve))]);
-    equal((await other.leader(name)).value, "me");
-    ok(warnings[0].includes("left to expire") && warnings[1].includes("stays held") && lock.signal.aborted);
+    await new Promise((resolve) => setImmediate(() => resolve(client.close())));
+    ok(warnings.length === 2 && warnings.every((warning) => warning.includes("stays held")) && lock.signal.aborted);
     equal(await other.tryLock(name, { waitMs: 5000 }), null);
-    await lock.release();
+    ok(leadership.remainingMs > 0 && (await other.leader(name)).value === "me");
+    await Promise.all([lock.release(), leadership.release()]);
     await (await other.tryLock(name)).release();
+  },
+  async resigned() {
+    // Programs for release 0.3 resign by closing the client.
+    const own = new Client({ endpoints, stopTimeoutMs: 200 });
+    const service = { start: async () => void (await own.campaign(name, "me")), stop: async () => void (await own.close()) };
+    await service.start();
+    await service.stop();
+    equal(await other.leader(name), null);
+
+    // This function does not await the one that leads.
+    const second = new Client({ endpoints, stopTimeoutMs: 50, onWarning: () => {} });
+    const led = await new Promise((resolve) => void (async () => resolve(await second.campaign(name, "me")))());
+    await second.close();
+    equal((await other.leader(name)).value, "me");
+    await led.release();
+
+    // A function that has waited for a signal can have left its work running.
+    const leadership = await client.campaign(name, "me");
+    await Promise.all([once(process, "SIGTERM"), process.kill(process.pid, "SIGTERM")]);
+    await client.close();
+    equal((await other.leader(name)).value, "me");
+    await leadership.release();
   },
   async resumed() {
     // Only the close remains, so the event loop becomes empty. The work continues after that.
