@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from ._async_work import run_work
 from ._base import BaseClient
-from ._core import is_alone
+from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
 from ._jobs import JobScope, enter_scope
 from ._lock import AsyncLock, wait_in
@@ -112,7 +112,7 @@ class AsyncClient(BaseClient):
         """See `Client.close`. It waits for other tasks to release their locks."""
         self._is_closed, caller, is_only_task = True, threading.current_thread(), len(asyncio.all_tasks()) == 1
         with suppress(CancelledError):
-            await self._core.close(caller if is_only_task else None, lambda: is_only_task and is_alone(caller)).wait_async()
+            await self._core.close(caller if is_only_task else None, lambda one: is_only_task and is_idle(one, caller)).wait_async()
 
     async def __aenter__(self) -> "AsyncClient":
         return self

@@ -1,5 +1,7 @@
+import asyncio
 import inspect
 import math
+import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -7,7 +9,7 @@ from typing import TypeVar
 
 from ._base import BaseClient, check_no_generator
 from ._cancellation import Cancellation
-from ._core import is_alone
+from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
 from ._greenlets import is_in_hub
 from ._jobs import JobScope, enter_scope
@@ -17,6 +19,7 @@ from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
 from ._recipes.position import Position
 from ._registration import Registration
+from ._signals import has_stop_handler, is_in_handler
 from ._thread import Call
 
 T = TypeVar("T")
@@ -135,22 +138,24 @@ class Client(BaseClient):
 
         It then waits up to `stop_timeout` for other threads to release their locks. It releases no lock whose work may still run.
         """
-        self._close(is_caller_done=False)
+        has_other_tasks = is_on_event_loop() and asyncio.all_tasks() != {asyncio.current_task()}
+        is_caller_done = not (has_other_tasks or is_in_hub() or is_in_handler())
+
+        # As in release 0.3, a thread that ends normally releases its own locks, even if it leaves daemon threads behind.
+        is_normal = not (self._is_closed or sys.exc_info()[1] or has_stop_handler())
+        self._is_closed, caller = True, threading.current_thread()
+        with suppress(CancelledError):
+            closing = self._core.close(caller, lambda one: is_caller_done and is_idle(one, caller, is_normal and one.owner is caller))
+            if is_in_hub():
+                closing.begin()
+            else:
+                closing.wait()
 
     def __enter__(self) -> "Client":
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._close(is_caller_done=not is_on_event_loop())
-
-    def _close(self, is_caller_done: bool) -> None:
-        self._is_closed, caller = True, threading.current_thread()
-        with suppress(CancelledError):
-            closing = self._core.close(caller, lambda: is_caller_done and is_alone(caller))
-            if is_in_hub():
-                closing.begin()
-            else:
-                closing.wait()
+        self.close()
 
     def _wrap(self, position: Position | None, scope: JobScope | None = None) -> Lock:
         assert position is not None

@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Any, TypeVar
 
 from ._errors import CancelledError, log
-from ._jobs import background, leave_scopes
+from ._jobs import Job, background, find_running_jobs, waiting
 from ._recipes.context import Context, Settings
 from ._recipes.position import Position
 from ._recipes.registration import KeptInstance
@@ -72,15 +72,17 @@ class Core:
 
     def hold(self, acquire: Callable[[], Awaitable[Position | None]], queue: str = "") -> Call[Position | None]:
         """:param queue: The lock or election, if the wait has no limit."""
-        owner = threading.current_thread()
+        owner, jobs = threading.current_thread(), list[Job]()
 
         async def run(_: Context) -> Position | None:
-            if position := await acquire():
+            with waiting(jobs, queue):
+                position = await acquire()
+            if position:
                 self._add(position, owner)
             return position
 
         call: Call[Position | None] = self.call(run, lambda position: position and position.leave())
-        call.on_begin = lambda: leave_scopes(queue)
+        call.on_begin = lambda: jobs.extend(find_running_jobs() if queue else ())
         return call
 
     def register(self, instance: KeptInstance) -> Call[None]:
@@ -93,11 +95,11 @@ class Core:
 
         return self.call(run, lambda _: instance.close())
 
-    def close(self, blocked: threading.Thread | None, is_work_over: Callable[[], bool] = lambda: False) -> Call[None]:
+    def close(self, blocked: threading.Thread | None, is_work_over: Callable[[Position], bool]) -> Call[None]:
         """Prepares the call that closes the client. It ends with a CancelledError when the client's thread has ended.
 
         :param blocked: The caller's thread. Its locks are not awaited, because a signal handler can have interrupted their work.
-        :param is_work_over: Proves that no work runs under the locks that have no scope.
+        :param is_work_over: Returns whether the work of a lock without a scope has ended.
         """
         def begin() -> Awaitable[None]:
             self._is_draining = True
@@ -114,7 +116,7 @@ class Core:
                 log.warning("%s is left to expire, because its work may still run. Release it before the exit.", position.ticket.key)
             await asyncio.gather(*(position.leave() for position in ended))
 
-        is_over = self._is_draining and is_alone(threading.current_thread())
+        is_over = self._is_draining and _is_alone(threading.current_thread())
         with suppress(CancelledError):
             Call(self.loop, finish).wait()
 
@@ -132,14 +134,17 @@ class Core:
         self._instances.discard(instance)
         self._changed.notify()
 
-    async def _await_close(self, blocked: threading.Thread | None, is_work_over: Callable[[], bool]) -> None:
+    async def _await_close(self, blocked: threading.Thread | None, is_work_over: Callable[[Position], bool]) -> None:
         await self._changed.until(lambda: self._is_closing and not self._waits)
-        while True:
-            for position in list(self._holds) if is_work_over() else ():
-                if not position.is_scoped and not position.find_jobs():
-                    position.leave()
-            if self._holds and (self._is_overdue or all(one.owner is blocked and not one.leaving for one in self._holds)):
-                return
+        spawn(self._release_unscoped(is_work_over))
+        await asyncio.sleep(0)
+        while not (self._holds and (self._is_overdue or all(one.owner is blocked and not one.leaving for one in self._holds))):
+            await asyncio.sleep(_CHECK_SECONDS)
+
+    async def _release_unscoped(self, is_work_over: Callable[[Position], bool]) -> None:
+        while unscoped := [one for one in self._holds if not (one.is_scoped or one.leaving)]:
+            for position in filter(is_work_over, unscoped):
+                position.leave()
             await asyncio.sleep(_CHECK_SECONDS)
 
     async def _run(self) -> None:
@@ -170,16 +175,19 @@ class Core:
         await asyncio.sleep(timeout)
         self._is_overdue = True
         for position in [one for one in self._holds if not one.leaving]:
-            outcome = "it stays held until its work ends" if position.is_scoped else "it is left to expire"
-            log.warning("%s was not released within %s s after the client was closed; %s.", position.ticket.key, timeout, outcome)
-            if not position.is_scoped:
-                position.lose("the client was closed before the lock was released")
+            outcome = "its work ends" if position.is_scoped else "you release it, or the process ends"
+            log.warning("%s was not released within %s s after the close; it stays held until %s.", position.ticket.key, timeout, outcome)
 
 
-def is_alone(thread: threading.Thread) -> bool:
+def is_idle(position: Position, thread: threading.Thread, ignores_daemons: bool = False) -> bool:
+    """Returns whether only this thread can still work under a lock."""
+    return all(ignores_daemons and job.is_daemon for job in position.find_jobs()) and _is_alone(thread, ignores_daemons)
+
+
+def _is_alone(thread: threading.Thread, ignores_daemons: bool = False) -> bool:
     """Returns whether the application has no other thread, and no worker process."""
     others = (one for one in threading.enumerate() if one is not thread and not isinstance(one, OwnThread))
-    return not any(others) and not multiprocessing.active_children()
+    return all(ignores_daemons and one.daemon for one in others) and not multiprocessing.active_children()
 
 
 def _abandon_all() -> None:

@@ -1,4 +1,5 @@
 import asyncio
+import functools
 import inspect
 import sys
 import threading
@@ -8,7 +9,7 @@ from typing import Literal
 
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
-from ._jobs import JobScope, enter_scope
+from ._jobs import JobScope, enter_scope, find_running_jobs, waiting
 from ._jobs.scope import find_runner
 from ._recipes.position import Position
 from ._tasks import settle, spawn, within
@@ -28,7 +29,7 @@ class BaseLock:
     While `is_lost` is false, no other process holds it, unless an operator has just removed it. A forked child does not hold it.
     """
 
-    # Whether it behaves as in release 0.3, where a block could start endless work: the release signals the jobs, and has a time limit.
+    # Whether it behaves as in release 0.3, where a block could start endless work: a normal end of the block declares the work done.
     _is_lenient = False
 
     # The method that runs the work, and therefore stops its remaining jobs.
@@ -99,7 +100,7 @@ class BaseLock:
 
     def _begin_release(self) -> Call[None]:
         """Returns the call that waits for the release. The release itself cannot be cancelled."""
-        is_limited = self._is_lenient and sys.exc_info()[1] in (None, self._earlier_error)
+        is_done = self._is_lenient and not self.is_lost and sys.exc_info()[1] in (None, self._earlier_error)
 
         def begin() -> None:
             self._position.is_released = self._position.is_scoped = True
@@ -107,7 +108,8 @@ class BaseLock:
             if self._is_lenient or self._runner == "run_as_leader":
                 self._position.stop()
             if not self._releasing:
-                self._releasing = spawn(self._release_after_jobs(is_limited))
+                self._scope.is_done = is_done
+                self._releasing = spawn(self._release_after_jobs())
 
         async def wait() -> None:
             if self._releasing and not await within(_GRACE_SECONDS, self._releasing) and self._position.leaving:
@@ -117,16 +119,23 @@ class BaseLock:
         self._loop.post(begin)
         return Call(self._loop, wait)
 
-    async def _release_after_jobs(self, is_limited: bool) -> None:
+    async def _release_after_jobs(self) -> None:
+        with self._scope.releasing():
+            await self._await_jobs()
+        for job in self._scope.jobs.copy():
+            job.leave(self._scope)
+            if job.is_own:
+                _report_leftover(job.name)
+        await self._position.leave()
+
+    async def _await_jobs(self) -> None:
+        """It has no time limit."""
         position, timeout, began = self._position, self._position.context.settings.stop_timeout, now()
         warn_at, stop_at, stops_late = _GRACE_SECONDS, 0.0, self._runner == "run_as_leader"
         while jobs := self._scope.find_jobs():
             waited, names = now() - began, ", ".join(sorted({job.name for job in jobs})[:3])
-            if waited >= timeout:
+            if waited >= timeout or all(self.key in job.awaited for job in jobs):
                 position.stop()
-                if is_limited and not any(job.is_binding() for job in jobs):
-                    log.warning("%s is released, although this still runs: %s.", self.key, names)
-                    break
             if waited >= warn_at:
                 warn_at += _WARNING_SECONDS
                 log.warning("The release of %s waits for %s. Start unrelated work in `with coordination.background():`.", self.key, names)
@@ -135,8 +144,8 @@ class BaseLock:
                 stop_at, stops_late = waited + _STOP_SECONDS, False
                 for job in jobs:
                     job.stop()
+            self._scope.break_deadlocks()
             await asyncio.sleep(min(waited / 4, _CHECK_SECONDS))
-        await position.leave()
 
 
 class Lock(BaseLock):
@@ -147,7 +156,8 @@ class Lock(BaseLock):
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the work must stop. Returns False if it can continue after the timeout."""
-        return self.is_lost or self._position.stopped.wait(timeout) or self.is_lost
+        with waiting(find_running_jobs(), self.key):
+            return self.is_lost or self._position.stopped.wait(timeout) or self.is_lost
 
     def on_lost(self, callback: Callable[[], object]) -> None:
         """Calls back once, on any thread, when the lock may be lost. A release is no loss. To end the process, call `os._exit`."""
@@ -198,7 +208,8 @@ class AsyncLock(BaseLock):
             stopped: asyncio.Future[None] = asyncio.get_running_loop().create_future()
             unsubscribe = self._subscribe(self._position.stopped, lambda: settle(stopped, None))
             try:
-                await asyncio.wait([stopped], timeout=timeout)
+                with waiting(find_running_jobs(), self.key):
+                    await asyncio.wait([stopped], timeout=timeout)
             finally:
                 unsubscribe()
         return self.is_lost
@@ -238,6 +249,12 @@ async def wait_in(scope: JobScope, call: Call[Position | None]) -> Position | No
     finally:
         if not position:
             scope.state = "released"
+
+
+@functools.cache
+def _report_leftover(job: str) -> None:
+    """Reports each line of the application once."""
+    log.warning("A lock was released while %s still ran. Use with_lock to wait for it, or `with coordination.background():`.", job)
 
 
 async def _await_release(call: Call[None]) -> None:

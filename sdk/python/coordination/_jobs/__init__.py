@@ -1,9 +1,9 @@
 """What the code under a lock starts is its work: tasks, pool jobs, threads and processes. The release follows the end of all of them."""
 
 from . import starts
-from .scope import JobScope, background, leave_scopes
+from .scope import Job, JobScope, background, find_running_jobs, waiting
 
-__all__ = ["JobScope", "background", "enter_scope", "leave_scopes"]
+__all__ = ["Job", "JobScope", "background", "enter_scope", "find_running_jobs", "waiting"]
 
 
 def enter_scope(scope: JobScope | None = None) -> JobScope:

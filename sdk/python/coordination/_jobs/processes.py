@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from .scope import Job, JobScope, background
+from .scope import Job, JobScope, background, is_marked
 
 
 class _Family:
@@ -39,7 +39,7 @@ def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *
     # The eighth argument is close_fds, which the pipe needs.
     with _pass_pipe(job.is_own and len(args) < 8, options) as family:
         create(process, *args, **options)
-    job.is_binding = lambda: _is_killed(process.returncode)
+    job.is_interrupted = lambda: is_marked(process) or _is_killed(process.returncode)
     _follow(job, process.pid, lambda: process.poll() is None, family)
 
 
@@ -47,7 +47,7 @@ async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *arg
     job, loop = Job("process", scopes, "asyncio"), asyncio.get_running_loop()
     with _pass_pipe(job.is_own, options) as family, background():
         transport, protocol = await create(*args, **options)
-    job.is_binding = lambda: _is_killed(transport.get_returncode())
+    job.is_interrupted = lambda: is_marked(transport.get_extra_info("subprocess")) or _is_killed(transport.get_returncode())
     _follow(job, transport.get_pid(), lambda: transport.get_returncode() is None and not loop.is_closed(), family)
     return transport, protocol
 
@@ -60,7 +60,9 @@ def start_worker(scopes: set[JobScope], create: Callable[..., None], process: An
         return False
 
     create(process)
-    _follow(Job("process", scopes), process.pid, is_alive, None)
+    job = Job("process", scopes)
+    job.is_interrupted = lambda: is_marked(process)
+    _follow(job, process.pid, is_alive, None)
 
 
 @contextmanager

@@ -12,6 +12,7 @@ T = TypeVar("T")
 _NESTING_MAX = 100
 
 _PACKAGE = __name__.rsplit(".", 2)[0]
+_INTERRUPTED = "_coordination_interrupted"
 
 # The scopes that the caller has entered. `background` puts None here, which also hides the scopes of the caller's job.
 _scopes: ContextVar[tuple["JobScope | None", ...]] = ContextVar("coordination_scopes", default=())
@@ -20,6 +21,9 @@ _task_job: ContextVar["Job | None"] = ContextVar("coordination_job", default=Non
 
 # The `job` that a thread runs. `to_thread` would replace a context variable.
 _thread = threading.local()
+
+# The scopes whose release waits for jobs.
+_releasing: set["JobScope"] = set()
 
 
 class JobScope:
@@ -33,6 +37,8 @@ class JobScope:
         #: The installed packages that count as the application.
         self.packages = {"", _find_caller(("asyncio", "contextlib"))[0]}
         self.jobs: set[Job] = set()
+        #: Whether the application has declared the work done. Then only interrupted jobs keep the lock.
+        self.is_done = False
 
     def enter(self) -> None:
         outer = (scope for scope in _scopes.get() if scope and scope is not self and scope.state != "released")
@@ -45,7 +51,7 @@ class JobScope:
         # `to_thread(lock.release)` hands nothing over, because no code of the application runs there.
         is_handed = runner is not self.holder and _find_caller(())[0] in self.packages
         others = (job for job in self.jobs.copy() if is_handed and job.is_shared and job.starter != id(runner))
-        for job in (*_find_running_jobs(), *others):
+        for job in (*find_running_jobs(), *others):
             job.leave(self)
 
     def find_jobs(self) -> list["Job"]:
@@ -53,7 +59,27 @@ class JobScope:
             # A quick job can leave before `begin` adds it.
             if self not in job.scopes or not job.is_running():
                 job.leave(self)
-        return list(self.jobs.copy())
+        return [job for job in self.jobs.copy() if not self.is_done or job.is_interrupted()]
+
+    @contextmanager
+    def releasing(self) -> Iterator[None]:
+        _releasing.add(self)
+        try:
+            yield
+        finally:
+            _releasing.discard(self)
+
+    def break_deadlocks(self) -> None:
+        """A job cannot keep a lock that it needs, either directly or through the releases of other locks in this process."""
+        for job in self.jobs.copy():
+            needed, pending = set(), job.awaited.copy()
+            while pending:
+                if (queue := pending.pop()) not in needed:
+                    needed.add(queue)
+                    others = (other for scope in _releasing.copy() if scope.queue == queue for other in scope.jobs.copy())
+                    pending += (each for other in others for each in other.awaited.copy()) if queue != self.queue else ()
+            if self.queue in needed:
+                job.leave(self)
 
 
 class Job:
@@ -67,8 +93,11 @@ class Job:
         self.is_own = any(package in scope.packages for scope in scopes) and package not in sys.stdlib_module_names
         #: Whether it may be meant for only one of several locks, which no `with` has entered.
         self.is_shared = sum(not scope.is_entered for scope in scopes) > 1
-        #: Whether it keeps even a lock whose release has a time limit.
-        self.is_binding: Callable[[], bool] = lambda: False
+        #: Whether the application has tried to end it, or an exception has ended the wait for its result.
+        self.is_interrupted: Callable[[], bool] = lambda: False
+        self.is_daemon = False
+        #: The queues in which it waits without a limit, and the keys of the locks in whose `wait_lost` it waits.
+        self.awaited: list[str] = []
         self.stop: Callable[[], object] = lambda: None
 
     def begin(self, is_running: Callable[[], bool]) -> None:
@@ -113,16 +142,32 @@ def background() -> Iterator[None]:
 def find_scopes() -> set[JobScope]:
     """Returns the scopes whose work the caller does. The code after a release has the scope's context, but is no longer its work."""
     entered = _scopes.get()
-    inherited = () if None in entered else (scope for job in _find_running_jobs() for scope in job.scopes.copy())
+    inherited = () if None in entered else (scope for job in find_running_jobs() for scope in job.scopes.copy())
     return {*inherited, *(scope for scope in entered if scope and scope.state == "working")}
 
 
-def leave_scopes(queue: str) -> None:
-    """Called before an unlimited wait for a lock. A job that needs the lock cannot also keep it."""
-    for job in _find_running_jobs():
-        for scope in job.scopes.copy():
-            if scope.queue == queue:
-                job.leave(scope)
+@contextmanager
+def waiting(jobs: list[Job], name: str) -> Iterator[None]:
+    """Adds a name to `Job.awaited` for the time of a wait."""
+    for job in jobs:
+        job.awaited.append(name)
+    try:
+        yield
+    finally:
+        for job in jobs:
+            job.awaited.remove(name)
+
+
+def mark_interrupted(_: object, call: Callable[..., T], handle: object, /, *args: object, **options: object) -> T:
+    """Wraps a method after which its future or process should have ended."""
+    try:
+        return call(handle, *args, **options)
+    finally:
+        setattr(handle, _INTERRUPTED, True)
+
+
+def is_marked(handle: object) -> bool:
+    return hasattr(handle, _INTERRUPTED)
 
 
 def find_runner() -> object:
@@ -130,7 +175,7 @@ def find_runner() -> object:
     return task or getattr(_thread, "job", None) or threading.current_thread()
 
 
-def _find_running_jobs() -> list[Job]:
+def find_running_jobs() -> list[Job]:
     return [job for job in (_task_job.get(), getattr(_thread, "job", None)) if job]
 
 

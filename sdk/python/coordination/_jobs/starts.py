@@ -1,4 +1,4 @@
-"""Wraps the functions that start work. No other function is wrapped, so it does not matter how the work is joined."""
+"""Wraps the functions that start work. A scope therefore knows its work, however that is joined."""
 
 import asyncio
 import functools
@@ -14,9 +14,14 @@ from typing import Any
 
 from .._thread import post
 from . import processes
-from .scope import Job, JobScope, find_scopes
+from .scope import Job, JobScope, find_scopes, is_marked, mark_interrupted
 
 _POOL_FORWARDERS = ("asyncio", "concurrent", "anyio", "starlette.concurrency")
+
+# A job that outlives one of these calls keeps its lock even after a block that has ended normally.
+_INTERRUPTIONS: dict[type, tuple[str, ...]] = {
+    Future: ("cancel", "result"), Popen: ("terminate", "kill"), BaseProcess: ("terminate", "kill"),
+}
 
 
 def install() -> None:
@@ -26,6 +31,9 @@ def install() -> None:
     _wrap(threading.Thread, "start", _start_thread)
     _wrap(Popen, "__init__", processes.start)
     _wrap(BaseProcess, "start", processes.start_worker)
+    for interruptible, names in _INTERRUPTIONS.items():
+        for name in names:
+            _wrap(interruptible, name, mark_interrupted)
     if "anyio" in sys.modules:
         # FastAPI and Starlette use AnyIO's threads.
         _wrap(importlib.import_module("anyio.to_thread"), "run_sync", _submit_to_anyio)
@@ -62,6 +70,7 @@ def _start_task(scopes: set[JobScope], create: Callable[..., Any], /, *args: obj
         # run_coroutine_threadsafe returns a future without a loop.
         loop: Any = getattr(task, "get_loop", lambda: options.get("loop") or args[1])()
         job.stop = lambda: post(loop, task.cancel)
+        job.is_interrupted = lambda: bool(getattr(task, "cancelling", bool)())
         job.begin(lambda: not (task.done() or loop.is_closed()))
     task.add_done_callback(job.end)
     return task
@@ -73,13 +82,13 @@ def _submit(scopes: set[JobScope], submit: Callable[..., "Future[Any]"], pool: o
     # Other pools pickle their jobs.
     is_local = isinstance(pool, ThreadPoolExecutor) and type(pool).__name__ != "InterpreterPoolExecutor"
     future = submit(pool, *((job.run,) if is_local else ()), *args, **options)
-    _follow(job, future, is_binding=is_local)
+    _follow(job, future)
     return future
 
 
 async def _submit_to_anyio(scopes: set[JobScope], run_sync: Any, /, func: Callable[..., object], *args: object, **options: object) -> Any:
     job = Job("pool job", scopes, *_POOL_FORWARDERS)
-    _follow(job, future := Future[None](), is_binding=True)
+    _follow(job, future := Future[None]())
     try:
         return await run_sync(_run_once, job, future, functools.partial(func, *args), **options)
     finally:
@@ -89,7 +98,8 @@ async def _submit_to_anyio(scopes: set[JobScope], run_sync: Any, /, func: Callab
 def _start_thread(scopes: set[JobScope], start: Callable[[threading.Thread], None], thread: Any) -> None:
     """`is_alive` cannot be used: before Python 3.13, it is false after an interrupted `join`."""
     if (job := Job("thread", scopes)).is_own and thread.ident is None:
-        _follow(job, future := Future[None](), is_binding=False)
+        job.is_daemon = thread.daemon
+        _follow(job, future := Future[None]())
         thread.run = functools.partial(_run_once, job, future, thread.run)
     try:
         start(thread)
@@ -98,8 +108,8 @@ def _start_thread(scopes: set[JobScope], start: Callable[[threading.Thread], Non
         raise
 
 
-def _follow(job: Job, future: "Future[Any]", is_binding: bool) -> None:
-    job.is_binding = lambda: is_binding and job.is_own and future.running()
+def _follow(job: Job, future: "Future[Any]") -> None:
+    job.is_interrupted = lambda: is_marked(future)
     job.begin(lambda: not future.done())
     future.add_done_callback(job.end)
 

@@ -5,6 +5,7 @@ from collections.abc import Awaitable, Callable
 
 from .._cancellation import Cancellation
 from .._connection.store import is_created_at, remove
+from .._jobs import Job
 from .._session.leases import Lease
 from .._session.messages import Acquire
 from .._session.tickets import Ticket
@@ -31,7 +32,7 @@ class Position:
         self.is_scoped = False
         #: Whether the application has released it. The key stays until its jobs have ended.
         self.is_released = False
-        self.find_jobs: Callable[[], object] = lambda: None
+        self.find_jobs: Callable[[], list[Job]] = list
         #: The thread that runs the work.
         self.owner: threading.Thread | None = None
         #: The delay marker that this holder has written.

@@ -12,7 +12,7 @@ import sys
 import threading
 import urllib.request
 from asyncio import shield
-from concurrent.futures import ThreadPoolExecutor, TimeoutError as PoolTimeout, wait
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor, TimeoutError as PoolTimeout, wait
 from contextlib import suppress
 from unittest import TestCase, mock
 
@@ -51,10 +51,24 @@ def case_sigterm():
 
 
 def case_unreleased():
-    lost = threading.Event()
-    client.lock(name).on_lost(lost.set)
-    client.close()
-    assert lost.wait(60) and other.try_lock(name) is None
+    lock, finish = client.lock(name), threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: client.close())
+    signal.raise_signal(signal.SIGTERM)
+    assert is_held() and lock.is_lost and lock.remaining > 0
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    lock.release()
+
+    # A close by the holder's own code does not wait for daemon threads, unless an exception has interrupted that code.
+    for is_interrupted in (False, True):
+        with suppress(KeyError), Client(endpoints, stop_timeout=0.2) as own:
+            lock = own.lock(name)
+            threading.Thread(target=finish.wait, daemon=True).start()
+            if is_interrupted:
+                raise KeyError
+        assert is_held() == is_interrupted
+    assert lock.remaining > 0
+    finish.set()
+    assert_released()
 
 
 def case_loss():
@@ -364,10 +378,6 @@ async def case_tasks():
             tasks = [asyncio.create_task(own.with_lock(name, lambda _: asyncio.sleep(0))), asyncio.create_task(own.lock(name))]
         await (await tasks[1]).release()
         await tasks[0]
-    async with AsyncClient(endpoints, stop_timeout=0.2) as own:
-        async with own.lock(name) as lock:
-            watcher = asyncio.create_task(lock.wait_lost())
-        await watcher
 
 
 def case_join():
@@ -497,20 +507,90 @@ def case_handed():
 async def case_released():
     """Programs for release 0.3 start endless work under a lock, and fill a pool with waiters."""
     finish = threading.Event()
-    with await client.lock_async(name):
-        threading.Thread(target=finish.wait, daemon=True).start()
-        task, process = asyncio.create_task(asyncio.Event().wait()), subprocess.Popen("cat", stdin=subprocess.PIPE)
-    assert_released()
-    assert process.poll() is None and task.cancel()
-    process.communicate()
-    with ThreadPoolExecutor(2) as pool:
-        with client.lock(name):
-            tokens = pool.map(take_token, [name] * 5)
-        assert len(set(tokens)) == 5
+    with ThreadPoolExecutor(3) as pool, Client(endpoints, stop_timeout=60) as own:
+        try:
+            with await own.lock_async(name):
+                threading.Thread(target=finish.wait, daemon=True).start()
+                threading.Timer(0, finish.wait).start()
+                pool.submit(finish.wait)
+                task, process = asyncio.create_task(asyncio.Event().wait()), subprocess.Popen("cat", stdin=subprocess.PIPE)
+            assert_released()
+            assert process.poll() is None and task.cancel()
+            process.communicate()
+            with own.lock(name):
+                tokens = pool.map(take_token, [name] * 5)
+            assert len(set(tokens)) == 5
+        finally:
+            finish.set()
     with suppress(KeyError), client.lock(name) as lock:
         threading.Thread(target=lock.wait_lost).start()
         raise KeyError
     assert_released()
+
+
+def case_interrupted():
+    """The block ends without an exception, but its work was interrupted."""
+    def close(own):
+        threading.Thread(target=os.read, args=(reader, 1)).start()
+        own.close()
+
+    def time_out(_):
+        raises(PoolTimeout, "^", pool.submit(os.read, reader, 1).result, 0)
+
+    def terminate(_):
+        process = subprocess.Popen("trap '' TERM; echo; exec head -c 1", shell=True, stdin=reader, stdout=subprocess.PIPE)
+        process.stdout.readline()
+        process.terminate()
+
+    reader, writer = os.pipe()
+    with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
+        pool.submit(int).result()
+        for work in (close, time_out, terminate):
+            with (own := Client(endpoints, stop_timeout=0.1)).lock(name):
+                work(own)
+            was_held = is_held()
+            os.write(writer, b"x")
+            assert was_held, work
+            assert_released()
+
+
+async def case_cycle():
+    async def credit(account):
+        async with own.lock(account):
+            pass
+
+    async def debit(source, target):
+        async with own.lock(source):
+            held.add(source)
+            while len(held) < 2:
+                await asyncio.sleep(0)
+            return asyncio.create_task(credit(target))
+
+    held = set()
+    async with AsyncClient(endpoints, stop_timeout=60) as own:
+        credits = await asyncio.gather(debit(name, f"{name}-2"), debit(f"{name}-2", name))
+        await asyncio.wait_for(asyncio.gather(*credits), 10)
+
+        # Without a cycle, a task that waits for a second lock keeps the first.
+        with other.lock(f"{name}-2"):
+            async with own.lock(name):
+                task = asyncio.create_task(credit(f"{name}-2"))
+            assert await asyncio.to_thread(is_held)
+        await task
+
+
+async def case_watcher():
+    async def watch(lock):
+        await lock.wait_lost()
+        return await own.try_lock(name)
+
+    async with AsyncClient(endpoints, stop_timeout=60) as own:
+        async with own.lock(name) as lock:
+            watcher = asyncio.create_task(watch(lock))
+        assert await asyncio.wait_for(watcher, 10) is None
+    with Client(endpoints, stop_timeout=60) as own:
+        own.with_lock(name, lambda lock: threading.Thread(target=lock.wait_lost).start())
+        assert_released()
 
 
 def case_libraries():
