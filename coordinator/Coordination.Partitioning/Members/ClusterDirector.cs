@@ -22,11 +22,9 @@ internal sealed class ClusterDirector : IAsyncDisposable
     private bool _hasHostRule;
 
     public ClusterDirector(
-        PartitionReplica home, ClusterMembers members, VoterKeeper voters, MemberDrain drain, MemberReplacement replacement,
-        PartitionDirector partitions, TimeProvider time, ILogger<ClusterDirector> logger)
+        PartitionReplica home, ClusterMembers members, IEnumerable<IDirectorRule> rules, TimeProvider time, ILogger<ClusterDirector> logger)
     {
         (_home, _members, _time, _presence) = (home, members, time, new MemberPresence(time));
-        IDirectorRule[] rules = [replacement, voters, partitions, drain];
         _lastRuns = rules.ToDictionary(static rule => rule, _ => time.GetTimestamp());
         _task = BackgroundTask.Start("choosing members and replicas", RunAsync, time, logger);
     }

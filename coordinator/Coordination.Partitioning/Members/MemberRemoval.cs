@@ -63,6 +63,14 @@ internal sealed class MemberRemoval(PartitionReplica replica, ClusterMembers mem
             ? [.. Remove(current, drained, responding)]
             : []);
 
+    /// <summary>Removes a learner, unless it has started in the meantime. Returns whether it was removed.</summary>
+    /// <exception cref="RefusedException">It was not removed, or that is unknown.</exception>
+    public Task<bool> RemoveUnstartedAsync(ulong learner, IReadOnlySet<ulong> responding) => TryRemoveAsync(
+        learner, responding,
+        (_, current) => current.Any(member => member is { IsLearner: true, HasStarted: false } && member.Id == learner)
+            ? [.. MemberRows.Remove(learner)]
+            : []);
+
     /// <summary>Removes a lost member, and gives a learner its vote. Returns false if that is not possible now.</summary>
     /// <exception cref="RefusedException">It was not written, or that is unknown.</exception>
     public Task<bool> ReplaceAsync(ulong lost, ulong standby, IReadOnlySet<ulong> responding) => TryRemoveAsync(

@@ -33,6 +33,9 @@ public sealed record GroupView
     /// <summary>Gets the last entry that any member has stored.</summary>
     internal ulong LastStoredIndex => Members.Progress.Select(static one => one.MatchIndex).Append(Members.CommitIndex).Max();
 
+    /// <summary>Returns whether this member has a connection to another one, or is that one.</summary>
+    public bool IsConnected(ulong member) => Cluster.IsConnected(member);
+
     /// <summary>Returns whether a member has responded to the leader lately.</summary>
     public bool IsActive(ulong member) => member == Self || FindProgress(member).IsRecentlyActive;
 

@@ -85,7 +85,7 @@ internal static class NodeServices
         StartPartitions(services, foundation);
         services.GetService<AuthorityKeeper>();
         services.GetService<SettingKeeper>();
-        services.GetService<LearnerKeeper>();
+        services.GetService<VoteRequest>();
         services.GetService<SecretPublisher>();
         services.GetRequiredService<IServiceAccounts>();
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
@@ -177,9 +177,11 @@ internal static class NodeServices
         services.AddSingleton<RespondingMembers>();
         services.AddSingleton<ClusterGroup>();
         services.AddSingleton<ClusterDirector>();
-        services.AddSingleton<VoterKeeper>();
-        services.AddSingleton<MemberDrain>();
         services.AddSingleton<MemberReplacement>();
+        services.AddSingleton<IDirectorRule>(static provider => provider.GetRequiredService<MemberReplacement>());
+        services.AddSingleton<IDirectorRule, VoterKeeper>();
+        services.AddSingleton<IDirectorRule>(static provider => provider.GetRequiredService<PartitionDirector>());
+        services.AddSingleton<IDirectorRule, MemberDrain>();
         services.AddSingleton<PartitionCalls>();
         services.AddMemberCalls();
         services.AddSingleton<LeaseRevocations>();
@@ -326,7 +328,8 @@ internal static class NodeServices
             services.AddSingleton<FirstStart>();
             services.AddSingleton<AuthorityKeeper>();
             services.AddSingleton<SettingKeeper>();
-            services.AddSingleton<LearnerKeeper>();
+            services.AddSingleton<VoteRequest>();
+            services.AddSingleton<IDirectorRule, AbandonedJoins>();
         }
 
         if (options.Trust?.Pod is not null)

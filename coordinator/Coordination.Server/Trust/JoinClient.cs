@@ -11,7 +11,7 @@ namespace Coordination.Server.Trust;
 /// <summary>Presents a join token to the members that it names, until one of them adds this machine.</summary>
 internal sealed partial class JoinClient(NodeOptions options, JoinToken token, ILogger<JoinClient> logger)
 {
-    /// <summary>Longer than <see cref="LearnerKeeper.AbandonedAfter"/>, so that a join outlasts an abandoned one.</summary>
+    /// <summary>Longer than <see cref="JoinPlan.AbandonedAfter"/>, so that a join outlasts an abandoned one.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(30);

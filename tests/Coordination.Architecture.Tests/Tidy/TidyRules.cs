@@ -28,6 +28,9 @@ internal static partial class TidyRules
         // The delay is the fault: a silo answers three seconds late.
         "tests/Coordination.Orleans.Tests/EndedSiloTests.cs",
 
+        // The delay is the fault: a joining member is frozen.
+        "tests/Coordination.Ctl.Tests/Joining/Machine.cs",
+
         // The pause between two checks of a condition.
         "tests/Coordination.Fixtures/Eventually.cs",
 

@@ -73,6 +73,20 @@ public sealed class JoinTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_machine_that_starts_slowly_keeps_its_place()
+    {
+        await First.StartAsync("--init");
+        await _site.Add().StartAsync(_site.Join);
+        var third = _site.Add();
+        await third.LaunchAsync(_site.Join);
+        await third.WaitForAsync(() => File.Exists(Path.Combine(third.Data, "identity")));
+
+        await third.FreezeAsync(TimeSpan.FromSeconds(40));
+
+        await _site.WaitForVotersAsync(3);
+    }
+
+    [Fact]
     public async Task A_reinstalled_first_machine_creates_no_second_cluster_and_returns_with_a_new_id()
     {
         await _site.StartAsync(3);

@@ -67,7 +67,8 @@ internal sealed class Machine(string name, DirectoryInfo folder) : IAsyncDisposa
     public async Task WaitForAsync(Func<bool> condition)
     {
         await Eventually.Holds(
-            () => condition() || _process!.Ended.IsCancellationRequested, () => Output, new() { Pause = TimeSpan.FromMilliseconds(5) });
+            () => condition() || _process!.Ended.IsCancellationRequested, () => Output,
+            new() { Pause = TimeSpan.FromMilliseconds(5), Limit = TimeSpan.FromMinutes(3) });
         Assert.True(condition(), Output);
     }
 
@@ -104,6 +105,15 @@ internal sealed class Machine(string name, DirectoryInfo folder) : IAsyncDisposa
             : SslStreamCertificateContext.Create(certificate, [], offline: true);
         using var client = new HttpClient(handler);
         return await client.GetStringAsync(new Uri(url), Cancelled);
+    }
+
+    /// <summary>Stops the process for a time, as starved cores do.</summary>
+    public async Task FreezeAsync(TimeSpan duration)
+    {
+        var id = _process!.FindId() ?? throw new InvalidOperationException(Output);
+        Signal.Send(id, Signal.Stop);
+        await Task.Delay(duration, Cancelled);
+        Signal.Send(id, Signal.Continue);
     }
 
     public async Task KillAsync()
