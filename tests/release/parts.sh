@@ -13,7 +13,12 @@ part previous '' 'the build of the previous release' tests/previous-release.sh
 # All tiers of an area, with new seeds.
 part store build 'consensus, storage, partitions and the API' \
     'run_programs "Partitioning Api Simulation StateMachine Storage Replication Transport Raft Linearizability Snapshots Primitives"'
-part server build 'the node' 'run_programs "Server Programs"'
+load=('*.Load')
+part server build 'the node' '
+    run_programs Programs
+    run_programs Server --filter-not-namespace "${load[@]}"'
+part server-load build 'the node under ordinary load and under pressure' '
+    run_programs Server --filter-namespace "${load[@]}"'
 part conformance build 'conformance with etcd' 'run_programs Conformance'
 part faults build 'faults of clusters' 'run_programs Faults'
 part test-site 'build previous' 'the test site, and its upgrade' 'run_programs Site'
