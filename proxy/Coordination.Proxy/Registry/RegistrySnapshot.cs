@@ -56,7 +56,8 @@ internal sealed record RegistrySnapshot(
         && RemovedServices.SequenceEqual(other.RemovedServices)
         && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
         && Registries.Values.All(status => other.Registries.GetValueOrDefault(status.Name) is var was
-            && (was?.KeepsUntil, was?.Status ?? SiteStatus.Active) == (status.KeepsUntil, status.Status));
+            && (was?.KeepsUntil, was?.Status ?? SiteStatus.Active) == (status.KeepsUntil, status.Status)
+            && (status.KeepsUntil is null || (was?.IsLossUnread, was?.Kept.Count) == (status.IsLossUnread, status.Kept.Count)));
 
     /// <summary>Returns a copy in which some services have the instances that they have in a registry.</summary>
     public RegistrySnapshot WithServices(IEnumerable<string> names, RegistryState registry) => this with

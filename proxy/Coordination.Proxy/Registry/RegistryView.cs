@@ -135,7 +135,8 @@ internal sealed class RegistryView
             var stored = snapshot.Registries.GetValueOrDefault(name);
             copy.Restore(
                 services.SelectMany(service => service.Value.Values), stored?.Store, stored?.KeepsUntil, stored?.IsDrained ?? false,
-                _names.IsSite(name) ? stored?.StaleSince ?? _time.GetUtcNow() : null);
+                _names.IsSite(name) ? stored?.StaleSince ?? _time.GetUtcNow() : null,
+                stored is { IsLossUnread: false } ? stored.Kept : null);
             Update(RegistryUpdate.Reload(copy.Current));
         }
 

@@ -48,23 +48,32 @@ internal sealed record StoredState(
 /// <param name="IsDrained">Whether its site is drained.</param>
 /// <param name="StaleSince">Since when the registry of another site has not responded; null if it responds.</param>
 /// <param name="Term">The cluster's term, which reveals a restore; 0 in files of older versions of the proxy.</param>
+/// <param name="Kept">The service and id of each lost instance; null if any can be lost, as in files of older versions.</param>
 internal sealed record StoredRegistry(
     string Name, ulong ClusterId, long Revision, DateTimeOffset? KeepsUntil, bool IsDrained = false, DateTimeOffset? StaleSince = null,
-    ulong Term = 0)
+    ulong Term = 0, IReadOnlyList<StoredName>? Kept = null)
 {
     public static StoredRegistry? Of(RegistryState status) => status.Store is { } store
         ? new StoredRegistry(
-            status.Name, store.ClusterId, store.Revision, status.KeepsUntil, status.IsDrained, status.StaleSince, store.Term)
+            status.Name, store.ClusterId, store.Revision, status.KeepsUntil, status.IsDrained, status.StaleSince, store.Term,
+            status is { KeepsUntil: not null, IsLossUnread: false }
+                ? [.. status.Kept.Select(static one => new StoredName(one.Service, one.Id))]
+                : null)
         : null;
 
     public RegistryState ToStatus() => new(Name)
     {
         Store = new StoreIdentity(ClusterId, Revision) { Term = Term },
         KeepsUntil = KeepsUntil,
+        Kept = [.. (Kept ?? []).Select(static one => (one.Service, one.Id))],
+        IsLossUnread = KeepsUntil is not null && Kept is null,
         IsDrained = IsDrained,
         StaleSince = StaleSince,
     };
 }
+
+/// <summary>The name of an instance.</summary>
+internal sealed record StoredName(string Service, string Id);
 
 /// <summary>The JSON format of the state file. Unknown members are ignored, so older and newer versions of the proxy can read it.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]

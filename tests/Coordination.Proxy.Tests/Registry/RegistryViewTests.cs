@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Coordination.Proxy.Tests.Routing;
 using Microsoft.Extensions.Options;
 
@@ -258,6 +259,24 @@ public sealed class RegistryViewTests
         Assert.False(last.UpdateStore("", new StoreIdentity(7, 3)));
         last.Load("");
         Assert.Equal(["orders/1"], last.Known!.Value.Snapshot.Services.SelectMany(Names));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_instance_that_registers_after_a_data_loss_and_stops_unseen_is_not_kept(bool restarts)
+    {
+        _view.UpdateStore("", new StoreIdentity(7, 100));
+        _view.Load("", "orders/lost", "orders/stopped");
+        Assert.True(_view.UpdateStore("", new StoreIdentity(7, 2)));
+        _view.Load("", "orders/stopped");
+        var saved = JsonSerializer.Serialize(StoredState.Of(_view.Known!.Value.Snapshot), StateJson.Default.StoredState);
+        var next = restarts ? Make() : _view;
+        next.Restore(JsonSerializer.Deserialize(saved, StateJson.Default.StoredState)!.ToSnapshot());
+
+        next.Load("");
+
+        Assert.Equal(["orders/lost"], next.Known!.Value.Snapshot.Services.SelectMany(Names));
     }
 
     [Fact]

@@ -62,14 +62,16 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     /// <param name="keepsUntil">The end of the keep time that had begun.</param>
     /// <param name="isDrained">Whether the site was drained.</param>
     /// <param name="staleSince">For another site, since when its instances count as stale.</param>
+    /// <param name="kept">The instances that the store had lost; null if any can be among them.</param>
     public void Restore(
         IEnumerable<ServiceInstance> instances, StoreIdentity? store, DateTimeOffset? keepsUntil, bool isDrained = false,
-        DateTimeOffset? staleSince = null)
+        DateTimeOffset? staleSince = null, ImmutableHashSet<(string Service, string Id)>? kept = null)
     {
         // Earlier releases also saved invalid instances.
         var valid = instances.Where(static one => HostAddress.Find(one.Address) is not null && one.Port is >= 0 and <= ushort.MaxValue);
         var restored = new RegistryState(name) { IsRestored = true, Store = store, KeepsUntil = keepsUntil }
             .With([.. valid.Select(static instance => (instance.Service, instance.Id, (ServiceInstance?)instance))]);
+        restored = restored with { Kept = kept ?? [], IsLossUnread = keepsUntil is not null && kept is null };
         Publish(state => state.IsLive
             ? null
             : RegistryUpdate.Reload(restored with { IsDrained = isDrained, StaleSince = staleSince, Splits = state.Splits }));
@@ -181,17 +183,25 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
         return new RegistryUpdate(state.With(removals), [.. removals.Select(static removal => removal.Service)], []);
     }
 
-    /// <summary>Returns the state to which a complete read is applied: all instances are kept ones, or are gone.</summary>
+    /// <summary>
+    /// Returns the state to which a complete read is applied. Only instances that the store has lost stay. One that has registered since
+    /// can have stopped while nobody was reading.
+    /// </summary>
     private RegistryState Forget(RegistryState state)
     {
+        var isKeeping = IsKeeping;
+        var known = state.Services.Values.SelectMany(static service => service.Values)
+            .ToLookup(one => isKeeping && (state.IsLossUnread || state.Kept.Contains((one.Service, one.Id))));
+
         // The store has lost the elections, too.
-        var leaders = state.Services.Values.SelectMany(static service => service.Values).Where(static one => one.LeaderToken is not null);
-        var deposed = leaders.Select(static one => (one.Service, one.Id, (ServiceInstance?)(one with { LeaderToken = null })));
-        var services = IsKeeping ? state.With([.. deposed]).Services : RegistryState.NoServices;
+        var deposed = known[true].Where(static one => one.LeaderToken is not null)
+            .Select(static one => (one.Service, one.Id, (ServiceInstance?)(one with { LeaderToken = null })));
+        var gone = known[false].Select(static one => (one.Service, one.Id, (ServiceInstance?)null));
         return state with
         {
-            Services = services,
-            Kept = [.. services.Values.SelectMany(static service => service.Values, static (_, one) => (one.Service, one.Id))],
+            Services = isKeeping ? state.With([.. deposed, .. gone]).Services : RegistryState.NoServices,
+            Kept = [.. known[true].Select(static one => (one.Service, one.Id))],
+            IsLossUnread = false,
             Unreadable = state.Unreadable.Clear(),
         };
     }
@@ -200,7 +210,7 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     {
         var end = keep > TimeSpan.Zero ? time.GetUtcNow() + keep : (DateTimeOffset?)null;
         var isLost = Publish(state => isNews(state)
-            ? new(state with { Store = store, KeepsUntil = end, Keys = null, Tokens = NewestTokens.None }, [], [])
+            ? new(state with { Store = store, KeepsUntil = end, IsLossUnread = true, Keys = null, Tokens = NewestTokens.None }, [], [])
             : null);
         if (isLost)
         {

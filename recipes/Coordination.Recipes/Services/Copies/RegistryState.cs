@@ -46,6 +46,9 @@ internal sealed record RegistryState(string Name)
     /// <summary>Gets the time until which instances are kept that the store has lost; null if it lost none.</summary>
     public DateTimeOffset? KeepsUntil { get; init; }
 
+    /// <summary>Gets a value that indicates whether the store has lost data, and was not read since.</summary>
+    public bool IsLossUnread { get; init; }
+
     /// <summary>Gets the leases that were restored from a backup, and have not been renewed since.</summary>
     public ImmutableHashSet<LeaseId> Unconfirmed { get; init; } = [];
 
