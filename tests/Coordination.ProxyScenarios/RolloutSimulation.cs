@@ -16,7 +16,7 @@ internal static class RolloutSimulation
     {
         var time = new FakeTimeProvider();
         var rollout = Rollout.Start("1", "2", settings, time.GetUtcNow());
-        var counter = new StepCounter(rollout, time);
+        var counter = new RunningStep(rollout, time);
         var (requests, errors, second) = (0L, 0L, 0);
         for (; rollout.IsRunning; second++)
         {
@@ -37,7 +37,7 @@ internal static class RolloutSimulation
             time.Advance(TimeSpan.FromSeconds(1));
             if (rollout.After(RolloutJudge.Decide(rollout, counter.Read()), time.GetUtcNow()) is { } next)
             {
-                (rollout, counter) = (next, new StepCounter(next, time));
+                (rollout, counter) = (next, new RunningStep(next, time));
             }
         }
 

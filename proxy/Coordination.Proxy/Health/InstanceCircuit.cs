@@ -12,8 +12,13 @@ internal sealed class InstanceCircuit(BreakerPolicy policy, TimeProvider time, A
 {
     public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(1);
 
+    /// <summary>The window slides in this many steps.</summary>
+    private const int Slices = 10;
+
     private readonly Lock _lock = new();
-    private FailureWindow _window = new(policy.Window, time);
+    private readonly long _begin = time.GetTimestamp();
+    private OutcomeWindow _window = new(Slices - 1);
+    private long _slice;
     private volatile bool _isClosed = true;
 
     /// <summary>
@@ -113,8 +118,10 @@ internal sealed class InstanceCircuit(BreakerPolicy policy, TimeProvider time, A
             return false;
         }
 
-        var (requests, failures) = _window.Count(failed);
-        if (!failed || requests < policy.Requests || failures < policy.Failures * requests)
+        SlideLocked();
+        _window.Count(failed ? CallOutcome.ServerError : CallOutcome.Success);
+        var counts = failed ? OutcomeCounts.Sum(_window.Slices).Add(_window.Current) : null;
+        if (counts is null || counts.Requests < policy.Requests || counts.Errors < policy.Failures * counts.Requests)
         {
             return false;
         }
@@ -122,6 +129,15 @@ internal sealed class InstanceCircuit(BreakerPolicy policy, TimeProvider time, A
         _failedTrials = 0;
         OpenLocked();
         return true;
+    }
+
+    private void SlideLocked()
+    {
+        var now = (long)(time.GetElapsedTime(_begin) / policy.Window * Slices);
+        for (_slice = Math.Max(_slice, now - Slices); _slice < now; _slice++)
+        {
+            _window.EndSlice();
+        }
     }
 
     /// <summary>Closes the circuit after a successful trial, and starts the next break after a failed one.</summary>
@@ -135,7 +151,7 @@ internal sealed class InstanceCircuit(BreakerPolicy policy, TimeProvider time, A
                 return true;
             case false:
                 _period++;
-                _window = new FailureWindow(policy.Window, time);
+                _window = new OutcomeWindow(Slices - 1);
                 _isClosed = true;
                 return false;
             default:

@@ -13,7 +13,7 @@ internal static class ReportingServices
         services.AddHostedService<ReportFollower>();
         services.AddHostedService<HealthReporter>();
         services.AddHostedService<DrainReporter>();
-        services.AddSingleton<RequestWindow>();
+        services.AddSingleton<InstanceFigures>();
         services.AddSingleton<RequestHistory>();
         services.AddSingleton<StatusWriter>();
         services.AddHostedService<StatusPublisher>();

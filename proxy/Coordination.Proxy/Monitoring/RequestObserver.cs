@@ -8,7 +8,7 @@ namespace Coordination.Proxy;
 /// request an allocation. Only the program has <c>edge</c>. Any thread.
 /// </summary>
 internal sealed class RequestObserver(
-    ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures,
+    ProxyMetrics metrics, InstanceFigures requests, RequestHistory history, ServiceFailures failures,
     EdgeErrorResponses? edge = null)
 {
     /// <summary>Returns the middleware around all other steps of a route.</summary>
@@ -50,11 +50,12 @@ internal sealed class RequestObserver(
         var recorder = AttemptRecorder.Find(context);
         var proxied = recorder?.Proxied ?? context.GetReverseProxyFeature();
         var (service, status) = (proxied.Cluster.Config.ClusterId, context.Response.StatusCode);
+        var outcome = CallOutcomes.OfStatus(status);
         metrics.OnEnded(service, status, elapsed);
         if ((recorder is not { IsComplete: true } || ErrorResponses.IsGrpc(context.Request)) && HiddenFailure.Find(context) is { } hidden)
         {
             // The console's figures must show the same errors as the verdict.
-            status = StatusCodes.Status500InternalServerError;
+            outcome = CallOutcome.ServerError;
             metrics.OnHiddenFailure(service, hidden);
             failures.CountError(service, hidden.Cause);
         }
@@ -63,8 +64,8 @@ internal sealed class RequestObserver(
             failures.Count(service, context);
         }
 
-        requests.Count(service, proxied.ProxiedDestination?.DestinationId, status, elapsed);
-        history.Count(status);
+        requests.Count(service, proxied.ProxiedDestination?.DestinationId, outcome, elapsed);
+        history.Count(outcome);
         ProxyTraces.Describe(context, proxied);
     }
 }

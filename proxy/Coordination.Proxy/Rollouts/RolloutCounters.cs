@@ -9,17 +9,17 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class RolloutCounters(TimeProvider time)
 {
-    private volatile ImmutableDictionary<string, StepCounter> _steps =
-        ImmutableDictionary.Create<string, StepCounter>(StringComparer.OrdinalIgnoreCase);
+    private volatile ImmutableDictionary<string, RunningStep> _steps =
+        ImmutableDictionary.Create<string, RunningStep>(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the counter for the current step of a service; null without a running rollout.</summary>
-    public StepCounter? Find(string service) => _steps.GetValueOrDefault(service);
+    public RunningStep? Find(string service) => _steps.GetValueOrDefault(service);
 
     /// <summary>Creates a counter for each new step, and drops those of steps that have ended. One caller.</summary>
     public void Update(IEnumerable<StoredRollout> rollouts) => _steps = _steps.Clear().SetItems(
         rollouts.Where(static stored => stored.Rollout.IsRunning).Select(stored => KeyValuePair.Create(
             stored.Service,
-            Find(stored.Service) is { } known && known.IsFor(stored.Rollout) ? known : new StepCounter(stored.Rollout, time))));
+            Find(stored.Service) is { } known && known.IsFor(stored.Rollout) ? known : new RunningStep(stored.Rollout, time))));
 
     /// <summary>The middleware, which runs for each attempt.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next) =>

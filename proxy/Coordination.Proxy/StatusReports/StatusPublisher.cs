@@ -9,7 +9,7 @@ namespace Coordination.Proxy;
 /// grow. One loop for each form.
 /// </summary>
 internal sealed partial class StatusPublisher(
-    RegistrySet registries, RegistryView view, ProxyIdentity self, StatusWriter writer, RequestWindow requests,
+    RegistrySet registries, RegistryView view, ProxyIdentity self, StatusWriter writer, InstanceFigures requests,
     IOptions<CoordinationProxyOptions> options, TimeProvider time, ILogger<StatusPublisher> logger) : BackgroundService
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
@@ -92,7 +92,7 @@ internal sealed partial class StatusPublisher(
     /// <param name="Prefix">The prefix of its key.</param>
     /// <param name="Write">Returns its value.</param>
     /// <param name="Window">Measures the requests for it; null if it needs none.</param>
-    private sealed record Form(string ViewedKey, string Prefix, Func<byte[]> Write, RequestWindow? Window);
+    private sealed record Form(string ViewedKey, string Prefix, Func<byte[]> Write, InstanceFigures? Window);
 
     private static partial class Log
     {

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Coordination.Proxy;
 
 /// <summary>Writes the state of the proxy for the store, from the <c>/admin</c> report and the measured requests. One caller.</summary>
-internal sealed class StatusWriter(AdminView view, RequestWindow requests, RequestHistory history)
+internal sealed class StatusWriter(AdminView view, InstanceFigures requests, RequestHistory history)
 {
     /// <summary>The maximum length of the document in bytes. Of larger ones, the end of each list is left out.</summary>
     public const int LengthMax = 256 * 1024;
@@ -29,7 +29,7 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
     /// <summary>Returns the short form. Any thread.</summary>
     public byte[] Summarize() => Summarize(view.Report(), history.Read());
 
-    public static byte[] Write(AdminReport report, double seconds, IReadOnlyDictionary<RequestReceiver, RequestFigures> figures)
+    public static byte[] Write(AdminReport report, double seconds, IReadOnlyDictionary<RequestReceiver, OutcomeCounts> figures)
     {
         for (var membersMax = MembersMax; ; membersMax /= 2)
         {
@@ -55,7 +55,7 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
         StatusJson.Default.StatusSummary);
 
     private static StatusDocument Create(
-        AdminReport report, double seconds, IReadOnlyDictionary<RequestReceiver, RequestFigures> figures, int membersMax)
+        AdminReport report, double seconds, IReadOnlyDictionary<RequestReceiver, OutcomeCounts> figures, int membersMax)
     {
         var instancesMax = Math.Max(1, membersMax / Math.Max(1, Math.Min(report.Services.Count, membersMax)));
         var byService = figures.ToLookup(entry => entry.Key.Service, StringComparer.OrdinalIgnoreCase);
@@ -97,11 +97,11 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
     }
 
     private static StatusService Describe(
-        AdminService service, ILookup<string?, RequestFigures> byInstance, string? unrouted, int instancesMax)
+        AdminService service, ILookup<string?, OutcomeCounts> byInstance, string? unrouted, int instancesMax)
     {
-        RequestFigures Sum(IEnumerable<AdminInstance> instances) => RequestFigures.Sum(instances.SelectMany(one => byInstance[one.Id]));
+        OutcomeCounts Sum(IEnumerable<AdminInstance> instances) => OutcomeCounts.Sum(instances.SelectMany(one => byInstance[one.Id]));
 
-        var all = RequestFigures.Sum(byInstance.SelectMany(figures => figures));
+        var all = OutcomeCounts.Sum(byInstance.SelectMany(figures => figures));
         StatusGroup[] versions =
         [
             .. service.Instances.GroupBy(instance => instance.Version).Take(GroupsMax)
@@ -115,15 +115,15 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
             unrouted is null ? null : Shorten(unrouted), versions.Length > 1 ? versions : null, shares?.ToList());
     }
 
-    private static StatusGroup Describe(string? version, string? tag, RequestFigures figures) =>
+    private static StatusGroup Describe(string? version, string? tag, OutcomeCounts figures) =>
         new(version, tag, figures.Requests, figures.Errors, DurationsOf(figures));
 
-    private static StatusInstance Describe(AdminInstance instance, RequestFigures figures) => new(
+    private static StatusInstance Describe(AdminInstance instance, OutcomeCounts figures) => new(
         instance.Id, instance.Address, instance.Version, instance.IsUsed, [.. instance.Reasons.Select(Shorten)], figures.Requests,
         figures.Errors);
 
-    private static Dictionary<string, long> DurationsOf(RequestFigures figures) =>
-        figures.Durations.Select((count, place) => (Limit: RequestCounts.Limits[place], Count: count)).Where(entry => entry.Count > 0)
+    private static Dictionary<string, long> DurationsOf(OutcomeCounts figures) =>
+        figures.Durations.Select((count, place) => (Limit: InstanceFigures.Limits[place], Count: count)).Where(entry => entry.Count > 0)
             .ToDictionary(entry => entry.Limit.ToString(CultureInfo.InvariantCulture), entry => entry.Count);
 
     private static string Shorten(string text) => text.Length <= ReasonLengthMax ? text : $"{text[..ReasonLengthMax]}...";

@@ -41,7 +41,7 @@ public sealed class CancelledRequestTests
     [Fact]
     public void A_cancelled_request_is_never_a_success_in_a_rollout()
     {
-        var counter = new StepCounter(Rollout.Start("1", "2", RolloutSettings.Default, _time.GetUtcNow()), _time);
+        var counter = new RunningStep(Rollout.Start("1", "2", RolloutSettings.Default, _time.GetUtcNow()), _time);
 
         counter.Count("1", AttemptOutcome.Of(Cancelled()), TimeSpan.FromMilliseconds(100));
         counter.Count("2", AttemptOutcome.Of(Cancelled()), TimeSpan.FromSeconds(1));

@@ -69,7 +69,7 @@ public sealed class HiddenFailureTests(TestStore store) : IClassFixture<TestStor
         await new ServiceRegistry(store.Client.Root).RegisterForLeaseAsync(backend.Of("files"), LeaseId.None, Token);
         await using var proxy = await TestProxy.StartAsync(store.Url, time: _time);
 
-        for (var request = 0; request < ErrorWindow.ErrorsMin; request++)
+        for (var request = 0; request < ServiceFailures.ErrorsMin; request++)
         {
             using var response = await proxy.Client.GetAsync(
                 new Uri("/files/", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, Token);
@@ -93,7 +93,7 @@ public sealed class HiddenFailureTests(TestStore store) : IClassFixture<TestStor
             store.Url, settings => settings.Proxy.TcpRoutes.Add(new TcpRoute(new IPEndPoint(IPAddress.Loopback, 0), service)), _time);
         var port = proxy.Services.GetRequiredService<TcpRelays>().All.Single().EndPoint;
 
-        for (var connection = 0; connection < ErrorWindow.ErrorsMin; connection++)
+        for (var connection = 0; connection < ServiceFailures.ErrorsMin; connection++)
         {
             Assert.True(await Record.ExceptionAsync(ReadGreeting) is IOException or SocketException);
         }

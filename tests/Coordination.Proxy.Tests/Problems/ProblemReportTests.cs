@@ -23,7 +23,7 @@ public sealed class ProblemReportTests
         async Task<KeyValue?> Read() => (await store.Client.KeyValues.GetAsync(key, cancellationToken: Token)).KeyValue;
         Assert.Equal("{}", (await Eventually.Returns(Read, static found => found is not null))!.Value.ToString());
 
-        for (var request = 0; request < ErrorWindow.ErrorsMin; request++)
+        for (var request = 0; request < ServiceFailures.ErrorsMin; request++)
         {
             Assert.Equal(503, await proxy.GetStatus("/down/"));
         }

@@ -22,7 +22,7 @@ public sealed class ServiceFailuresTests
     public void A_busy_service_is_quiet_when_its_errors_have_left_the_window()
     {
         Read(errors: 100, successes: 0);
-        for (var reading = 1; reading < ErrorWindow.ReadingsMin; reading++)
+        for (var reading = 1; reading < ServiceFailures.ReadingsMin; reading++)
         {
             Assert.Single(Read(errors: 0, successes: 100));
         }
@@ -35,7 +35,7 @@ public sealed class ServiceFailuresTests
     {
         var failing = Enumerable.Range(0, 200).Select(reading => Read(errors: reading is 0 or 20 or 40 ? 1 : 0, 0).Count > 0).ToList();
 
-        Assert.Equal((40, ErrorWindow.ReadingsMax - 1), (failing.IndexOf(true), failing.LastIndexOf(true)));
+        Assert.Equal((40, ServiceFailures.ReadingsMax - 1), (failing.IndexOf(true), failing.LastIndexOf(true)));
     }
 
     [Fact]

@@ -120,7 +120,7 @@ public sealed class RolloutJudgeTests
     public void The_time_of_a_step_begins_with_the_new_version_and_continues_at_a_proxy_that_starts_later()
     {
         var time = new FakeTimeProvider();
-        var counter = new StepCounter(Running, time);
+        var counter = new RunningStep(Running, time);
         counter.Count("1", CallOutcome.Success, TimeSpan.Zero);
         counter.Count("3", CallOutcome.ServerError, TimeSpan.Zero);
         time.Advance(TimeSpan.FromHours(1));

@@ -7,8 +7,8 @@ public sealed class RequestHistoryTests
     {
         var time = new FakeTimeProvider();
         using var history = new RequestHistory(time);
-        history.Count(404);
-        history.Count(500);
+        history.Count(CallOutcome.ClientError);
+        history.Count(CallOutcome.ServerError);
         Assert.Empty(history.Read());
 
         time.Advance(TimeSpan.FromMinutes(2));

@@ -5,7 +5,7 @@ namespace Coordination.Proxy.Tests.StatusReports;
 public sealed class StatusWriterTests
 {
     private static readonly string[] LongReason = [new('x', 1_000)];
-    private static readonly Dictionary<RequestReceiver, RequestFigures> NoFigures = [];
+    private static readonly Dictionary<RequestReceiver, OutcomeCounts> NoFigures = [];
 
     [Fact]
     public void A_small_state_is_complete_and_begins_with_unused_instances()
