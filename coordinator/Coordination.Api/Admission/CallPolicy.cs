@@ -13,6 +13,9 @@ internal sealed record CallPolicy(Priority Priority, Payload Payload = Payload.T
     /// <summary>Gets the query parameter that makes a request wait for events, and the memory of that wait.</summary>
     public (string Parameter, int Bytes)? Wait { get; init; }
 
+    /// <summary>Returns whether a request has the parameter of <see cref="Wait"/>.</summary>
+    public bool IsWaiting(HttpRequest request) => Wait is var (parameter, _) && request.Query.ContainsKey(parameter);
+
     /// <summary>Returns whether a request waits at the <see cref="OverloadGate"/>. Scans of short ones have their own limits.</summary>
     public bool TakesTurns(long length) => Priority < Priority.Urgent && length >= Payload switch
     {

@@ -35,7 +35,7 @@ internal static class HttpAdmission
         try
         {
             await call.WaitForTurnAsync(gate).ConfigureAwait(false);
-            using var wait = policy.Wait is var (name, bytes) && http.Request.Query.ContainsKey(name) ? call.OpenWatch(bytes) : null;
+            using var wait = policy.IsWaiting(http.Request) && policy.Wait is var (_, bytes) ? call.OpenWatch(bytes) : null;
             await next(http).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure.GetBaseException() is RefusedException refused && !http.Response.HasStarted)

@@ -57,6 +57,10 @@ internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits lim
         }
     }
 
+    /// <summary>Charges a wait whose ticket has already reserved its memory (<see cref="CallPolicy.Wait"/>).</summary>
+    /// <exception cref="RpcException">The wait is refused.</exception>
+    public void OpenHttpWait() => ChargeApplication(Pool.Streams);
+
     /// <summary>Charges a stream of etcd's Watch service.</summary>
     /// <exception cref="RpcException">The stream is refused.</exception>
     public async Task OpenWatchStreamAsync()

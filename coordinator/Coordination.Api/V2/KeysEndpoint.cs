@@ -1,5 +1,6 @@
 using System.Text;
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Client;
 using Coordination.Partitioning.Requests;
@@ -9,7 +10,7 @@ namespace Coordination.Api.V2;
 /// <summary>Serves <c>/v2/keys</c>. Thread-safe.</summary>
 internal sealed class KeysEndpoint(
     ServicePerUser<NodeStore> stores, CallerIdentification callers, UserLimits limits, LeaderMonitor leaders, V2Response response,
-    NodeStatistics statistics, EtcdServiceOptions options, IHostApplicationLifetime lifetime, TimeProvider time)
+    HttpWaits waits, NodeStatistics statistics, EtcdServiceOptions options, IHostApplicationLifetime lifetime, TimeProvider time)
 {
     private const string Form = "application/x-www-form-urlencoded";
 
@@ -35,6 +36,11 @@ internal sealed class KeysEndpoint(
             if (limits.IsOn)
             {
                 limits.Admit(caller, null);
+            }
+
+            if (request.IsWait)
+            {
+                waits.Charge(http, caller);
             }
 
             var store = stores.For(caller);

@@ -1,5 +1,6 @@
 using System.Net;
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Api.Local;
 using Coordination.Client;
@@ -13,7 +14,7 @@ namespace Coordination.Server.Discovery;
 /// <summary>Connects Consul's API to the store and the users of this member.</summary>
 internal sealed class ConsulHost(
     NodeOptions options, RegistryHost registry, LocalClients clients, BasicSignIn signIn, CallerIdentification callers, UserLimits limits,
-    LeaderMonitor leaders, HttpGuard guard, ILoggerFactory loggers)
+    HttpWaits waits, LeaderMonitor leaders, HttpGuard guard, ILoggerFactory loggers)
 {
     private readonly BrowserAccess _browsers = new(options);
 
@@ -52,6 +53,11 @@ internal sealed class ConsulHost(
             if (limits.IsOn)
             {
                 limits.Admit(caller, null);
+            }
+
+            if (CallPolicies.ConsulValues.IsWaiting(http.Request))
+            {
+                waits.Charge(http, caller);
             }
 
             return caller.Identify() is { User: var user } ? clients.Get(user) : clients.Anonymous;

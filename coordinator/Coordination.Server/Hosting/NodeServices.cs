@@ -117,6 +117,7 @@ internal static class NodeServices
         services.AddSingleton<BasicSignIn>();
         services.AddSingleton<AccessMetrics>();
         services.AddSingleton<UserLimits>();
+        services.AddSingleton<HttpWaits>();
         services.AddSingleton<ApplicationAccounts>();
         services.AddSingleton<KeyUses>();
         services.AddSingleton<AuditLog>();

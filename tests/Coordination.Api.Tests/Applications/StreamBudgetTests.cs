@@ -1,4 +1,7 @@
+using System.Net;
+using System.Text;
 using Coordination.EmbeddedNodes;
+using Coordination.Processes;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.Core;
@@ -56,6 +59,31 @@ public sealed class StreamBudgetTests
             StatusCode.PermissionDenied, "'coordctl app admit shop'",
             new Lease.LeaseClient(calls).LeaseGrantAsync(new() { TTL = 60 }, cancellationToken: Token).ResponseAsync);
         await other.KeyValues.PutAsync("blog/a", "", null, Token);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_wait_of_the_v2_API_or_of_Consuls_API_counts_as_a_stream_until_an_eviction_ends_it(bool isConsul)
+    {
+        var consul = new IPEndPoint(IPAddress.Loopback, ReservedPorts.Next());
+        await using var cluster = await StartAsync(configure: options => options with { HasV2 = true, ConsulListen = [consul] });
+        await using var shop = await cluster.AddAsync("shop", "streams=1");
+        await new Users(cluster.Root).GrantAsync("coordination:app:shop", "\0", "\0");
+        using var http = new HttpClient();
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"shop:{Users.Password}")));
+        var wait = isConsul
+            ? new Uri($"http://{consul}/v1/kv/shop/a?index=1")
+            : new Uri(cluster.Members["n1"].ClientUrl, "/v2/keys/shop/a?wait=true");
+
+        var first = http.GetAsync(wait, Token);
+        await Eventually.Holds(async () => (await cluster.UsageAsync("shop", "streams")).Used == 1);
+        using var second = await http.GetAsync(wait, Token);
+        await cluster.RecordAsync("shop", "coordination/grants/state evicted");
+
+        Assert.Contains("streams=2", await second.Content.ReadAsStringAsync(Token), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<HttpRequestException>(() => first);
+        await Eventually.Holds(async () => (await cluster.UsageAsync("shop", "streams")).Used == 0);
     }
 
     [Fact]
