@@ -64,33 +64,24 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads the members regularly, for a command that runs for long and has no session that would name new ones.</summary>
-    public void FollowMembers()
-    {
-        _discovery ??= Client.Connections.Members?.BeginWatch();
-        Connection.Discovered = Client.Connections.Endpoints;
-    }
-
     /// <summary>Opens another connection, which the caller disposes.</summary>
-    public Connection Connect() => Connect(ReadAddresses(Options), skipped: 0);
+    public Connection Connect() => new(ReadAddresses(Options), Options, Settings.Duration("command-timeout"));
 
     /// <summary>
-    /// Opens a connection to the endpoints of <see cref="Client"/>, in its order. They include the current members, which a command needs
-    /// if it runs for longer than the configured machines.
+    /// Opens a connection for a command that can outlast the configured machines. It follows the endpoints of <see cref="Client"/>, which
+    /// include the current members. The caller disposes it.
     /// </summary>
     /// <param name="skipped">The number of servers that are tried last instead of first.</param>
-    public Connection ConnectLikeClient(int skipped)
+    public Connection ConnectToMembers(int skipped = 0)
     {
-        var ranked = Client.Connections.Endpoints.Rank(preferred: null)
-            .Select(static address => (Name: EndpointAddress.WithoutUser(address.OriginalString), Address: address));
-        return Connect([.. ranked.UnionBy(ReadAddresses(Options), static server => server.Address)], skipped);
+        _discovery ??= Client.Connections.Members?.BeginWatch();
+        (string Name, Uri Address)[] servers = [.. ListMembers().UnionBy(ReadAddresses(Options), static server => server.Address)];
+        var first = skipped % Math.Max(1, servers.Length);
+        return new Connection([.. servers[first..], .. servers[..first]], Options, Settings.Duration("command-timeout"), ListMembers);
     }
 
-    private Connection Connect(IReadOnlyList<(string Name, Uri Address)> servers, int skipped)
-    {
-        var first = skipped % Math.Max(1, servers.Count);
-        return new Connection([.. servers.Skip(first), .. servers.Take(first)], Options, Settings.Duration("command-timeout"));
-    }
+    private IEnumerable<(string Name, Uri Address)> ListMembers() => Client.Connections.Endpoints.Rank(preferred: null)
+        .Select(static address => (EndpointAddress.WithoutUser(address.OriginalString), address));
 
     private IReadOnlyList<(string Name, Uri Address)> ReadAddresses(CoordinationClientOptions options)
     {

@@ -19,24 +19,26 @@ internal sealed class Connection : IDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly CoordinationClientOptions _options;
+    private readonly Func<IEnumerable<(string Name, Uri Address)>>? _listMembers;
+    private readonly ClusterPin? _pin;
     private readonly SemaphoreSlim _signingIn = new(1);
     private readonly Lock _adding = new();
     private Metadata? _headers;
     private int _current;
 
-    public Connection(IReadOnlyList<(string Name, Uri Address)> servers, CoordinationClientOptions options, TimeSpan timeout)
+    /// <summary>Initializes a connection. With <paramref name="listMembers"/>, each attempt first adds the members that are new.</summary>
+    public Connection(
+        IReadOnlyList<(string Name, Uri Address)> servers, CoordinationClientOptions options, TimeSpan timeout,
+        Func<IEnumerable<(string Name, Uri Address)>>? listMembers = null)
     {
-        _options = options;
-        Timeout = timeout;
-        var pin = servers.DistinctBy(static server => server.Address).Count() is > 1 and var count ? new ClusterPin(count) : null;
-        Servers = [.. servers.Select(server => new ServerEndpoint(server.Name, new Endpoint(server.Address, options, pin)))];
+        (_options, _listMembers, Timeout) = (options, listMembers, timeout);
+        var count = servers.DistinctBy(static server => server.Address).Count();
+        _pin = count > 1 || listMembers is not null ? new ClusterPin(count) { IsOn = count > 1 } : null;
+        Servers = [.. servers.Select(Open)];
     }
 
     /// <summary>Gets the servers, in the order of <c>--endpoints</c>.</summary>
     public IReadOnlyList<ServerEndpoint> Servers { get; private set; }
-
-    /// <summary>Gets or sets the endpoints of a client, whose discovered members are added to the servers. The client owns them.</summary>
-    public EndpointPool? Discovered { get; set; }
 
     /// <summary>Gets the server for the next call.</summary>
     public ServerEndpoint Current => Servers[_current];
@@ -132,7 +134,7 @@ internal sealed class Connection : IDisposable
 
     public void Dispose()
     {
-        foreach (var server in Servers.Where(static server => !server.IsDiscovered))
+        foreach (var server in Servers)
         {
             server.Calls.Dispose();
         }
@@ -145,13 +147,19 @@ internal sealed class Connection : IDisposable
         .GroupBy(url => Uri.TryCreate(url, UriKind.Absolute, out var address) && _options.FindTlsError(address) is null)
         .OrderByDescending(static usable => usable.Key).Take(1).SelectMany(static best => best);
 
+    private ServerEndpoint Open((string Name, Uri Address) server) => new(server.Name, new Endpoint(server.Address, _options, _pin));
+
     /// <summary>Only appends, so the index of the current server stays valid.</summary>
-    private void AddDiscovered(EndpointPool pool)
+    private void AddNewMembers()
     {
-        var members = pool.All.Select(static member => new ServerEndpoint(member.Address.Authority, member) { IsDiscovered = true });
         lock (_adding)
         {
-            Servers = [.. Servers, .. members.ExceptBy(Servers.Select(static one => one.Calls.Address), static one => one.Calls.Address)];
+            if (_listMembers?.Invoke().ExceptBy(Servers.Select(static one => one.Calls.Address), static one => one.Address).ToList()
+                is [_, ..] added)
+            {
+                Servers = [.. Servers, .. added.Select(Open)];
+                _pin!.SetEndpointCount(Servers.Count);
+            }
         }
     }
 
@@ -172,11 +180,7 @@ internal sealed class Connection : IDisposable
         var hasOldToken = User is not null && _headers is not null;
         for (var failures = 0; ; failures++)
         {
-            if (Discovered is { } pool)
-            {
-                AddDiscovered(pool);
-            }
-
+            AddNewMembers();
             var server = only ?? Current;
             try
             {

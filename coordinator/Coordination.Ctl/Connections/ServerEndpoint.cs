@@ -5,8 +5,4 @@ namespace Coordination.Ctl.Connections;
 /// <summary>One of the servers in <c>--endpoints</c>.</summary>
 /// <param name="Name">The address as it was written.</param>
 /// <param name="Calls">The server's services.</param>
-internal sealed record ServerEndpoint(string Name, Endpoint Calls)
-{
-    /// <summary>Gets a value that indicates whether it is instead a member from <see cref="Connection.Discovered"/>.</summary>
-    public bool IsDiscovered { get; init; }
-}
+internal sealed record ServerEndpoint(string Name, Endpoint Calls);

@@ -73,8 +73,8 @@ internal static class WatchCommand
     private static async Task FollowAsync(Invocation invocation, WatchArguments watch)
     {
         var output = invocation.Output;
-        invocation.FollowMembers();
-        await foreach (var response in WatchFollower.FollowAsync(invocation.Connection, watch.Request))
+        using var connection = invocation.ConnectToMembers();
+        await foreach (var response in WatchFollower.FollowAsync(connection, watch.Request))
         {
             if (response.Canceled)
             {

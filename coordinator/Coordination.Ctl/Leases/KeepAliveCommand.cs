@@ -22,8 +22,7 @@ internal static class KeepAliveCommand
     {
         var lease = LeaseCommands.ReadLease(invocation.Parsed, "lease keep-alive command needs lease ID as argument");
         var isOnce = invocation.Parsed.Is("once");
-        var connection = invocation.Connection;
-        invocation.FollowMembers();
+        using var connection = invocation.ConnectToMembers();
         var ttl = TimeSpan.Zero;
         while (true)
         {

@@ -61,7 +61,6 @@ internal static class DivideCommand
 
     private static async Task RepeatAsync(Invocation invocation, TimeSpan every, QuietTimes quiet, CancellationToken stopping)
     {
-        invocation.FollowMembers();
         for (var failures = 0; ;)
         {
             try
@@ -81,7 +80,7 @@ internal static class DivideCommand
     private static async Task CheckAsync(Invocation invocation, int firstServer, QuietTimes quiet, CancellationToken stopping)
     {
         // Each check signs in again, because tokens expire.
-        using var connection = invocation.ConnectLikeClient(firstServer);
+        using var connection = invocation.ConnectToMembers(firstServer);
         var parsed = invocation.Parsed;
         await Console.Error.WriteLineAsync($"Counting the writes for {parsed.Text("observe")} ...");
         var proposals = await new Division(connection, parsed[0], parsed.Number("max-bytes"), parsed.Number("max-writes"), quiet)

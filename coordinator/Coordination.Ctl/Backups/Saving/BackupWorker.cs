@@ -218,5 +218,5 @@ internal sealed class BackupWorker(
         return record;
     }
 
-    private Connection Connect() => invocation.ConnectLikeClient(_firstServer);
+    private Connection Connect() => invocation.ConnectToMembers(_firstServer);
 }
