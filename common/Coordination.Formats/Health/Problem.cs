@@ -51,6 +51,7 @@ internal enum Problem
     RevisionsCanRepeat,
     NoBackup,
     BackupLacksAuthority,
+    SettingsHaveNoMember,
     ChecksAreInDoubt,
     RegistryIsRefused,
     ZoneCannotFail,

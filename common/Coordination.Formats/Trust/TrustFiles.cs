@@ -6,4 +6,5 @@ internal static class TrustFiles
     public const string Folder = "pki";
     public const string Authority = "authority";
     public const string ClusterUrl = "cluster-url";
+    public const string RestoredSettings = "restored-settings";
 }

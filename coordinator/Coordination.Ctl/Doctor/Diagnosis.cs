@@ -27,6 +27,7 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
         [
             .. SplitChecks.Run(cluster),
             .. MemberChecks.Run(cluster), .. SpaceChecks.Run(cluster), .. ClockChecks.Run(cluster), .. SecurityChecks.Run(cluster),
+            .. SettingChecks.Run(cluster),
             .. SpeedChecks.Run(cluster), .. BackupChecks.Run(cluster), .. RegistryChecks.Run(cluster), .. ZoneChecks.Run(cluster),
             .. PlannerChecks.Run(cluster), .. FindInWorkload(cluster),
         ]) with

@@ -31,6 +31,9 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
     /// <summary>Gets a value that indicates whether the cluster has backups, and none contains its current built-in CA.</summary>
     public bool BackupsLackAuthority { get; init; }
 
+    /// <summary>Gets the users whose connection settings have lately lost their last member.</summary>
+    public IReadOnlyList<string> StrandedUsers { get; init; } = [];
+
     /// <summary>Gets a value that indicates whether members join with a token.</summary>
     public bool HasBuiltInCa => Responding.Any(static member => member.Now["coordination_authority_expiry_seconds"]
         .Any(static authority => authority["subject"].Contains("CN=Coordination CA ", StringComparison.Ordinal)));
@@ -69,7 +72,13 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
         var hasUsers = ReadHasUsersAsync(connection, listing);
         var workload = await WorkloadState.ReadAsync(new WorkloadSource(connection, listing));
         var lacksAuthority = cluster.HasBuiltInCa && await BackupChecks.ReadLacksAuthorityAsync(connection, listing);
-        return cluster with { Workload = workload, HasUsers = await hasUsers, BackupsLackAuthority = lacksAuthority };
+        return cluster with
+        {
+            Workload = workload,
+            HasUsers = await hasUsers,
+            BackupsLackAuthority = lacksAuthority,
+            StrandedUsers = cluster.HasBuiltInCa ? await SettingChecks.ReadStrandedAsync(connection, listing) : [],
+        };
     }
 
     /// <summary>Returns the name of the member with an id from a metric.</summary>

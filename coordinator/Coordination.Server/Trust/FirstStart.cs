@@ -39,6 +39,11 @@ internal sealed partial class FirstStart(
         }
 
         var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
+        foreach (var settings in IssuedSetting.GetRestoringWrites(folder.ReadRestoredSettings()).Chunk(SettingKeeper.WritesMax))
+        {
+            await WriteAsync(settings);
+        }
+
         var password = RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
         var pod = options.Trust?.Pod;
         var own = options.AdvertiseClientUrls.Select(static url => url.OriginalString);

@@ -11,16 +11,17 @@ namespace Coordination.Server.Trust;
 /// </summary>
 internal sealed partial class SettingKeeper : IAsyncDisposable
 {
-    private const int WritesMax = 64;
+    public const int WritesMax = 64;
 
     private readonly PartitionReplica _home;
     private readonly ClusterMembers _members;
+    private readonly TimeProvider _time;
     private readonly ILogger<SettingKeeper> _logger;
     private readonly BackgroundTask _task;
 
     public SettingKeeper(PartitionReplica home, ClusterMembers members, TimeProvider time, ILogger<SettingKeeper> logger)
     {
-        (_home, _members, _logger) = (home, members, logger);
+        (_home, _members, _time, _logger) = (home, members, time, logger);
         _task = BackgroundTask.Start("recording connection settings", RunAsync, time, logger);
     }
 
@@ -32,9 +33,9 @@ internal sealed partial class SettingKeeper : IAsyncDisposable
         var known = _home.Metadata.Current;
         var members = _members.Read(known);
         IssuedSetting[]? settings = TrustRows.FindAuthority(known) is { } authority && members.Any(static member => member.HasStarted)
-            ? [.. IssuedSetting.GetAll(known, authority, members)]
+            ? [.. IssuedSetting.GetAll(known, authority, members, _time.GetUtcNow())]
             : null;
-        if (string.Join(", ", IssuedSetting.FindStranded(known, settings ?? [])) is [_, ..] users)
+        if (string.Join(", ", IssuedSetting.FindNewlyStranded(known, settings ?? [])) is [_, ..] users)
         {
             LogStranded(users);
         }

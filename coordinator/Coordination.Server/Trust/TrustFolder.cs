@@ -1,5 +1,6 @@
 using System.Text;
 using Coordination.Formats;
+using Coordination.Protocol.V1;
 using Coordination.Storage.Files;
 
 namespace Coordination.Server.Trust;
@@ -46,6 +47,21 @@ internal sealed class TrustFolder(string dataDirectory)
     }
 
     public void WriteClusterUrl(string? url) => Write(ClusterUrlFile, $"{url}\n");
+
+    /// <summary>Returns the records of connection settings that a restore has left, by user.</summary>
+    /// <exception cref="NodeStartException">The file cannot be used.</exception>
+    public IReadOnlyDictionary<string, string> ReadRestoredSettings()
+    {
+        var file = Path.Combine(_path, TrustFiles.RestoredSettings);
+        try
+        {
+            return ExportAuthorityResponse.Parser.ParseFrom(File.Exists(file) ? File.ReadAllBytes(file) : []).Settings;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException($"{file} cannot be used: {failure.Message.TrimEnd('.')}. Restore again, or delete it.", failure);
+        }
+    }
 
     /// <exception cref="NodeStartException">The file cannot be used.</exception>
     public Authority ReadAuthority()

@@ -93,11 +93,13 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         var known = await directory.ReadAsync();
         caller.CheckBackup();
         var authority = RequireAuthority(known);
+        var settings = IssuedSetting.GetAll(known, authority, members.Read(known), time.GetUtcNow());
         return new ExportAuthorityResponse
         {
             Authority = ByteString.CopyFrom(authority.Serialize()),
             Certificate = ByteString.CopyFrom(authority.Root),
             ClusterUrl = TrustRows.FindClusterUrl(known) ?? "",
+            Settings = { settings.ToDictionary(static setting => setting.User, static setting => setting.Format()) },
         };
     }
 
@@ -114,10 +116,16 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
     {
         var (known, authority) = await ReadAsRootAsync(caller);
         var (all, clusterUrl) = (members.Read(known), TrustRows.FindClusterUrl(known));
-        var settings = IssuedSetting.GetAll(known, authority, all).Select(setting => new SettingInfo
+        var settings = IssuedSetting.GetAll(known, authority, all, time.GetUtcNow()).Select(setting => new SettingInfo
         {
             User = setting.User,
-            Seeds = { from member in all where !member.IsDraining && member.EndpointUrls.Intersect(setting.Urls).Any() select member.Id },
+            Seeds =
+            {
+                from member in all
+                where !member.IsDraining && (setting.StrandedAt is not null || member.EndpointUrls.Intersect(setting.Urls).Any())
+                select member.Id,
+            },
+            IsStranded = setting.StrandedAt is not null,
             HasClusterUrl = setting.Urls.Contains(clusterUrl),
             EndsWithNextRotation = authority.Generation - setting.Generation >= Authority.LinksMax,
         });

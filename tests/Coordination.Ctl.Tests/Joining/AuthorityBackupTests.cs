@@ -103,6 +103,31 @@ public sealed class AuthorityBackupTests : IAsyncDisposable
         Assert.Equal(First.Read("authority"), restored.Read("authority"));
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task After_a_restore_elsewhere_the_doctor_names_the_settings_without_a_member_until_one_returns()
+    {
+        const string Stranded = "leads to a member: tickets.";
+        await First.StartAsync("--init");
+        await _site.RunAsync("app", "add", "tickets");
+        await _site.RunAsync("backup", "save", Place, Key);
+        await First.LoseDataAsync();
+        var other = _site.Add();
+        Assert.Equal(0, (await RestoreAsync(other, Key)).ExitCode);
+        await other.StartAsync("--init");
+        var root = $"--endpoints={other.Read("root-endpoints")}";
+
+        Assert.Contains(Stranded, (await _site.TryAsync(root, "doctor", "-w=json")).Output, StringComparison.Ordinal);
+
+        await First.StartAsync($"--join={other.Read("join-token")}");
+        await Eventually.Returns(
+            () => _site.TryAsync(root, "doctor", "-w=json"), static run => !run.Output.Contains(Stranded, StringComparison.Ordinal));
+        var id = (await _site.RunAsync(root, "member", "list")).Split('\n')
+            .Single(line => line.Contains(First.PeerUrl, StringComparison.Ordinal));
+        var removal = await _site.TryAsync(root, "member", "remove", id.Split(',')[0]);
+        Assert.Contains("no member in the original connection settings of: tickets. ", removal.Errors, StringComparison.Ordinal);
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task<RunningProgram> StartWorkerAsync(string every) => new(

@@ -46,6 +46,7 @@ public sealed class TrustFormatTests
         Assert.Equal(
             "trust/settings/shop 320a610a62",
             Describe(Assert.Single(IssuedSetting.GetWrites(MetadataSnapshot.Empty, [new IssuedSetting("shop", 2, ["a", "b"])]))));
+        Assert.Equal("2 60\na", new IssuedSetting("shop", 2, ["a"], DateTimeOffset.FromUnixTimeSeconds(60)).Format());
 
         static string Describe(MetadataWrite row) => $"{row.Key} {Convert.ToHexStringLower(row.Value!.Value.Span)}";
     }

@@ -3,6 +3,7 @@ using Coordination.Ctl.Backups.Files;
 using Coordination.Ctl.CommandLine;
 using Coordination.Protocol.V1;
 using Coordination.Storage.Files;
+using Google.Protobuf;
 
 namespace Coordination.Ctl.Backups.Restoring;
 
@@ -41,6 +42,8 @@ internal static class RestoredAuthority
         var folder = PrivateFile.CreateDirectory(Path.Combine(dataDirectory, TrustFiles.Folder)).FullName;
         WriteFile(Path.Combine(folder, TrustFiles.Authority), authority.Authority.Span);
         WriteFile(Path.Combine(folder, TrustFiles.ClusterUrl), Encoding.UTF8.GetBytes($"{authority.ClusterUrl}\n"));
+        var settings = new ExportAuthorityResponse { Settings = { authority.Settings } };
+        WriteFile(Path.Combine(folder, TrustFiles.RestoredSettings), settings.ToByteArray());
         RealFileSystem.Instance.SyncDirectory(folder);
     }
 
