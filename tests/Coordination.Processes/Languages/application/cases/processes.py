@@ -1,0 +1,85 @@
+"""Child processes and their descendants."""
+
+import asyncio
+import os
+import subprocess
+
+from coordination import AsyncClient, LockLostError
+
+from .common import assert_released, client, endpoints, is_held, name, raises, remove
+
+
+async def case_shell():
+    # The shell's child runs until its input is closed.
+    script = "exec 3<&0; (echo started; cat <&3; true) & wait"
+
+    async def start(_):
+        shells.append(shell := await asyncio.create_subprocess_shell(script, stdin=reader, stdout=subprocess.PIPE))
+        await shell.stdout.readline()
+        return shell
+
+    async def terminate(lock):
+        (await start(lock)).terminate()
+
+    def kill(_):
+        with subprocess.Popen(script, shell=True, stdin=reader, stdout=subprocess.PIPE) as shell:
+            shell.stdout.readline()
+            shell.kill()
+
+    async def lead(leadership):
+        if shells:
+            return await asyncio.wait_for(shells[0].stdout.read(), 5)
+        await start(leadership)
+        await remove(leadership).wait_lost()
+        await asyncio.Future()
+
+    shells = []
+    async with AsyncClient(endpoints) as own:
+        for work in (lambda: own.with_lock(name, terminate), lambda: asyncio.to_thread(client.with_lock, name, kill)):
+            reader, writer = os.pipe()
+            await work()
+            assert await asyncio.to_thread(is_held)
+            os.close(writer)
+            await asyncio.to_thread(assert_released)
+        reader, writer = os.pipe()
+        shells.clear()
+        await asyncio.wait_for(own.run_as_leader(name, lead), 20)
+
+
+def case_children():
+    # The shell's child runs until its input is closed, or until it is terminated.
+    script = "exec 3<&0; (echo started; cat <&3; true) & wait"
+
+    def start():
+        shell = subprocess.Popen(script, shell=True, stdin=reader, stdout=subprocess.PIPE)
+        shell.stdout.readline()
+        return shell
+
+    def wait_through_loss(lock, kills_shell):
+        with start() as shell:
+            if kills_shell:
+                shell.kill()
+                shell.wait()
+            remove(lock)
+            shell.communicate(timeout=30)
+
+    def kill_in_block():
+        with client.lock(name), start() as shell:
+            shell.kill()
+
+    async def kill_in_new_loop():
+        shell = await asyncio.create_subprocess_shell(script, stdin=reader, stdout=subprocess.PIPE)
+        await shell.stdout.readline()
+        shell._transport.close()
+        while shell.returncode is None:
+            await asyncio.sleep(0.01)
+
+    for kills_shell in (False, True):
+        reader, writer = os.pipe()
+        raises(LockLostError, "^", client.with_lock, name, lambda lock: wait_through_loss(lock, kills_shell))
+    for work in (kill_in_block, lambda: client.with_lock(name, lambda _: asyncio.run(kill_in_new_loop()))):
+        reader, writer = os.pipe()
+        work()
+        assert is_held()
+        os.close(writer)
+        assert_released()
