@@ -99,6 +99,12 @@ class Loop(asyncio.SelectorEventLoop):
                 if transport.get_protocol():
                     transport.abort()
             self.run_until_complete(asyncio.sleep(0))
+
+            # Other threads can have started calls until now.
+            while tasks := asyncio.all_tasks(self):
+                for task in tasks:
+                    task.cancel()
+                self.run_until_complete(asyncio.wait(tasks))
         finally:
             self.close()
             for call in self.calls.copy():
