@@ -74,6 +74,7 @@ class BaseLock:
 
     def _use(self, scope: JobScope) -> None:
         self._scope, scope.state, scope.queue, self._position.find_jobs = scope, "working", self._position.queue, scope.find_jobs
+        scope.awaits_daemons = not self._is_lenient
 
     def _enter(self) -> None:
         if self._scope.is_entered or self._scope.state != "working":
@@ -86,7 +87,8 @@ class BaseLock:
         enter_scope(self._scope)
 
     def _own(self, work: object, runner: Literal["with_lock", "run_as_leader"]) -> None:
-        self._is_lenient, self._runner = False, runner
+        self._is_lenient, self._runner, self._scope.awaits_daemons = False, runner, True
+        self._position.has_runner = True
         self._scope.packages.add(str(getattr(getattr(work, "func", work), "__module__", None)).partition(".")[0])
         self._position.lost.subscribe(lambda: self._loop.post(lambda: spawn(self._stop_processes())))
 

@@ -1,54 +1,48 @@
-"""Follows child processes. A shell can end before its children, so they all inherit a pipe, which closes after the last of them."""
+"""Follows child processes and their descendants."""
 
 import asyncio
 import glob
 import multiprocessing.connection
 import os
 import signal
-import stat
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import suppress
+from contextvars import ContextVar
 from pathlib import Path
 from typing import Any
 
+from .descendants import Descendants
 from .scope import Job, JobScope, background, is_marked
 
+# The position of `env` among the arguments of Popen.
+_ENVIRONMENT = 10
 
-class _Family:
-    """The processes that have inherited the write end of a pipe."""
-
-    def __init__(self) -> None:
-        self._reader, self.writer = multiprocessing.connection.Pipe(duplex=False)
-        self.descriptor = self.writer.fileno()
-
-    def is_alive(self) -> bool:
-        return not self._reader.poll()
-
-    def find_processes(self) -> Iterator[int]:
-        """Works only on Linux. A later fork of this process has the read end, and is not included."""
-        pipe = f"pipe:[{os.fstat(self._reader.fileno()).st_ino}]"
-        for path in glob.glob(f"/proc/[0-9]*/fd/{self.descriptor}"):
-            with suppress(OSError):
-                if os.readlink(path) == pipe and os.lstat(path).st_mode & stat.S_IWUSR:
-                    yield int(path.split("/")[2])
+# The marker of the worker process that the caller starts.
+_forking: ContextVar[str | None] = ContextVar("coordination_forking", default=None)
 
 
-def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *args: object, **options: Any) -> None:
-    job = Job("process", scopes, "subprocess", "os", "gevent.subprocess")
-
-    # The eighth argument is close_fds, which the pipe needs.
-    with _pass_pipe(job.is_own and len(args) < 8, options) as family:
-        create(process, *args, **options)
+def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *args: Any, **options: Any) -> None:
+    job, descendants = Job("process", scopes, "subprocess", "os", "gevent.subprocess"), Descendants()
+    if job.is_own and len(args) > _ENVIRONMENT:
+        args = (*args[:_ENVIRONMENT], descendants.mark(args[_ENVIRONMENT]), *args[_ENVIRONMENT + 1:])
+    elif job.is_own:
+        options["env"] = descendants.mark(options.get("env"))
+    create(process, *args, **options)
     job.is_interrupted = lambda: is_marked(process) or _is_killed(process.returncode)
-    _follow(job, process.pid, lambda: process.poll() is None, family)
+    job.close_pipes = lambda: _close_pipes(process)
+    _follow(job, process.pid, lambda: process.poll() is None, descendants)
 
 
 async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: Any) -> object:
-    job, loop = Job("process", scopes, "asyncio"), asyncio.get_running_loop()
-    with _pass_pipe(job.is_own, options) as family, background():
+    job, descendants, loop = Job("process", scopes, "asyncio"), Descendants(), asyncio.get_running_loop()
+    if job.is_own:
+        options["env"] = descendants.mark(options.get("env"))
+    with background():
         transport, protocol = await create(*args, **options)
-    job.is_interrupted = lambda: is_marked(transport.get_extra_info("subprocess")) or _is_killed(transport.get_returncode())
-    _follow(job, transport.get_pid(), lambda: transport.get_returncode() is None and not loop.is_closed(), family)
+    process = transport.get_extra_info("subprocess")
+    job.is_interrupted = lambda: is_marked(process) or _is_killed(transport.get_returncode())
+    job.close_pipes = lambda: _close_pipes(process)
+    _follow(job, transport.get_pid(), lambda: transport.get_returncode() is None and not loop.is_closed(), descendants)
     return transport, protocol
 
 
@@ -59,21 +53,19 @@ def start_worker(scopes: set[JobScope], create: Callable[..., None], process: An
             return not multiprocessing.connection.wait([process.sentinel], 0)
         return False
 
-    create(process)
-    job = Job("process", scopes)
+    job, descendants = Job("process", scopes), Descendants()
+    token = _forking.set(descendants.marker if job.is_own else None)
+    try:
+        create(process)
+    finally:
+        _forking.reset(token)
     job.is_interrupted = lambda: is_marked(process)
-    _follow(job, process.pid, is_alive, None)
+    _follow(job, process.pid, is_alive, descendants)
 
 
-@contextmanager
-def _pass_pipe(is_wanted: bool, options: dict[str, Any]) -> Iterator[_Family | None]:
-    if not (is_wanted and os.name == "posix" and options.get("close_fds", True)):
-        yield None
-        return
-    family = _Family()
-    options["pass_fds"] = (*options.get("pass_fds", ()), family.descriptor)
-    with family.writer:
-        yield family
+def _mark_fork() -> None:
+    if marker := _forking.get():
+        os.environ[marker] = "1"
 
 
 def _is_killed(return_code: int | None) -> bool:
@@ -81,16 +73,28 @@ def _is_killed(return_code: int | None) -> bool:
     return return_code is not None and return_code < 0
 
 
-def _follow(job: Job, process: int, is_alive: Callable[[], bool], family: _Family | None) -> None:
+def _close_pipes(process: object) -> None:
+    """Does what the exit would do. It keeps the file objects open, because `close` would wait for a daemon thread that uses them."""
+    pipes: list[Any] = [getattr(process, name, None) for name in ("stdin", "stdout", "stderr")]
+    for pipe in (one for one in pipes if one):
+        with suppress(OSError, ValueError), open(os.devnull, "r+b") as null:
+            try:
+                if pipe.writable():
+                    pipe.flush()
+            finally:
+                os.dup2(null.fileno(), pipe.fileno(), inheritable=False)
+
+
+def _follow(job: Job, process: int, is_alive: Callable[[], bool], descendants: Descendants) -> None:
     def stop() -> None:
         tree = _find_tree(process) if is_alive() else []
-        for each in dict.fromkeys([*tree, *(family.find_processes() if family else ())]):
+        for each in dict.fromkeys([*tree, *descendants.find(process)]):
             with suppress(OSError):
                 os.kill(each, signal.SIGTERM)
 
     if job.is_own:
         job.stop = stop
-        job.begin(lambda: is_alive() or bool(family and family.is_alive()))
+        job.begin(lambda: is_alive() or descendants.exist(process))
 
         # No callback reports the end of a process, so this removes the earlier ones.
         for scope in job.scopes.copy():
@@ -104,3 +108,7 @@ def _find_tree(process: int) -> list[int]:
         for path in glob.glob(f"/proc/{process}/task/*/children"):
             children += Path(path).read_text().split()
     return [process, *(each for child in children for each in _find_tree(int(child)))]
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_mark_fork)

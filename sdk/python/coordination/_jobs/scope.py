@@ -1,26 +1,28 @@
 import asyncio
-import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Literal, TypeVar
+from weakref import WeakValueDictionary
+
+from .callers import find_caller, is_application
 
 T = TypeVar("T")
 
 # Keeps the cost of an acquisition constant for a thread with many locks.
 _NESTING_MAX = 100
 
-_PACKAGE = __name__.rsplit(".", 2)[0]
-_INTERRUPTED = "_coordination_interrupted"
+# The futures, threads and processes that `mark` has marked, by their id.
+_interrupted: WeakValueDictionary[int, object] = WeakValueDictionary()
 
 # The scopes that the caller has entered. `background` puts None here, which also hides the scopes of the caller's job.
 _scopes: ContextVar[tuple["JobScope | None", ...]] = ContextVar("coordination_scopes", default=())
 
 _task_job: ContextVar["Job | None"] = ContextVar("coordination_job", default=None)
 
-# The `job` that a thread runs. `to_thread` would replace a context variable.
-_thread = threading.local()
+# The job that each thread runs. `to_thread` would replace a context variable, and greenlets can share a `threading.local`.
+_thread_jobs: dict[int, "Job"] = {}
 
 # The scopes whose release waits for jobs.
 _releasing: set["JobScope"] = set()
@@ -35,10 +37,12 @@ class JobScope:
         #: The thread, task or job that has requested the lock.
         self.holder = find_runner()
         #: The installed packages that count as the application.
-        self.packages = {"", _find_caller(("asyncio", "contextlib"))[0]}
+        self.packages = {"", find_caller("asyncio", "contextlib")[0]}
         self.jobs: set[Job] = set()
         #: Whether the application has declared the work done. Then only interrupted jobs keep the lock.
         self.is_done = False
+        #: Whether daemon threads keep the lock. In the API of release 0.3, they declare that no code waits for them.
+        self.awaits_daemons = True
 
     def enter(self) -> None:
         outer = (scope for scope in _scopes.get() if scope and scope is not self and scope.state != "released")
@@ -49,9 +53,9 @@ class JobScope:
         self.state, runner = "released", find_runner()
 
         # `to_thread(lock.release)` hands nothing over, because no code of the application runs there.
-        is_handed = runner is not self.holder and _find_caller(())[0] in self.packages
+        is_handed = runner is not self.holder and is_application(find_caller()[0], self.packages)
         others = (job for job in self.jobs.copy() if is_handed and job.is_shared and job.starter != id(runner))
-        for job in (*find_running_jobs(), *others):
+        for job in (*find_running_jobs(), *others, *(job for job in self.jobs.copy() if job.is_over_for_caller())):
             job.leave(self)
 
     def find_jobs(self) -> list["Job"]:
@@ -59,7 +63,8 @@ class JobScope:
             # A quick job can leave before `begin` adds it.
             if self not in job.scopes or not job.is_running():
                 job.leave(self)
-        return [job for job in self.jobs.copy() if not self.is_done or job.is_interrupted()]
+        jobs = (job for job in self.jobs.copy() if self.awaits_daemons or not job.is_daemon())
+        return [job for job in jobs if not self.is_done or job.is_interrupted()]
 
     @contextmanager
     def releasing(self) -> Iterator[None]:
@@ -87,18 +92,21 @@ class Job:
 
     def __init__(self, kind: str, scopes: set[JobScope], *forwarders: str) -> None:
         """:param forwarders: The modules that start it for their caller."""
-        package, place = _find_caller(forwarders)
+        package, place = find_caller(*forwarders)
         self.kind, self.name, self.scopes, self.starter = kind, f"a {kind} from {place}", scopes, id(find_runner())
         #: Libraries start endless tasks and threads on first use, which are not a lock's work.
-        self.is_own = any(package in scope.packages for scope in scopes) and package not in sys.stdlib_module_names
+        self.is_own = any(is_application(package, scope.packages) for scope in scopes)
         #: Whether it may be meant for only one of several locks, which no `with` has entered.
         self.is_shared = sum(not scope.is_entered for scope in scopes) > 1
         #: Whether the application has tried to end it, or an exception has ended the wait for its result.
         self.is_interrupted: Callable[[], bool] = lambda: False
-        self.is_daemon = False
+        self.is_daemon: Callable[[], bool] = lambda: False
+        #: Whether it is a task that has ended on the caller's event loop, which still has to run its callbacks.
+        self.is_over_for_caller: Callable[[], bool] = lambda: False
         #: The queues in which it waits without a limit, and the keys of the locks in whose `wait_lost` it waits.
         self.awaited: list[str] = []
         self.stop: Callable[[], object] = lambda: None
+        self.close_pipes: Callable[[], object] = lambda: None
 
     def begin(self, is_running: Callable[[], bool]) -> None:
         self.is_running = is_running
@@ -114,11 +122,15 @@ class Job:
             self.leave(scope)
 
     def run(self, func: Callable[..., T], /, *args: object, **options: object) -> T:
-        _thread.job = self
+        outer = _thread_jobs.get(thread := threading.get_ident())
+        _thread_jobs[thread] = self
         try:
             return func(*args, **options)
         finally:
-            _thread.job = None
+            if outer:
+                _thread_jobs[thread] = outer
+            else:
+                _thread_jobs.pop(thread, None)
 
     def create_task(self, create: Callable[..., T], /, *args: object, **options: object) -> T:
         token = _task_job.set(self)
@@ -163,29 +175,21 @@ def mark_interrupted(_: object, call: Callable[..., T], handle: object, /, *args
     try:
         return call(handle, *args, **options)
     finally:
-        setattr(handle, _INTERRUPTED, True)
+        mark(handle)
+
+
+def mark(handle: object) -> None:
+    _interrupted[id(handle)] = handle
 
 
 def is_marked(handle: object) -> bool:
-    return hasattr(handle, _INTERRUPTED)
+    return id(handle) in _interrupted
 
 
 def find_runner() -> object:
     task = asyncio.current_task() if asyncio._get_running_loop() else None
-    return task or getattr(_thread, "job", None) or threading.current_thread()
+    return task or _thread_jobs.get(threading.get_ident()) or threading.current_thread()
 
 
 def find_running_jobs() -> list[Job]:
-    return [job for job in (_task_job.get(), getattr(_thread, "job", None)) if job]
-
-
-def _find_caller(forwarders: tuple[str, ...]) -> tuple[str, str]:
-    """Returns the library of the code that has called this package, or "" for the application, and its line."""
-    frame, skipped = sys._getframe(), tuple(f"{module}." for module in (_PACKAGE, *forwarders))
-
-    # The event loop runs its callbacks in asyncio.events. The frames below that have not asked for the start.
-    while (module := str(frame.f_globals.get("__name__"))) != "asyncio.events" and f"{module}.".startswith(skipped) and frame.f_back:
-        frame = frame.f_back
-    package, path = module.partition(".")[0], frame.f_code.co_filename
-    is_library = "-packages" in path or package in sys.stdlib_module_names
-    return package if is_library else "", f"{path}:{frame.f_lineno}"
+    return [job for job in (_task_job.get(), _thread_jobs.get(threading.get_ident())) if job]

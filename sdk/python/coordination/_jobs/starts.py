@@ -1,39 +1,51 @@
-"""Wraps the functions that start work. A scope therefore knows its work, however that is joined."""
+"""Wraps the functions that start work. A scope therefore knows its work, however that is joined.
+
+Other libraries wrap the same functions, and replace attributes of threads. So this changes no thread, future or process object.
+"""
 
 import asyncio
 import functools
 import importlib
+import subprocess
 import sys
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from multiprocessing.process import BaseProcess
-from subprocess import Popen
 from types import ModuleType
 from typing import Any
+from weakref import WeakSet
 
 from .._thread import post
 from . import processes
-from .scope import Job, JobScope, find_scopes, is_marked, mark_interrupted
+from .scope import Job, JobScope, find_scopes, is_marked, mark, mark_interrupted
 
 _POOL_FORWARDERS = ("asyncio", "concurrent", "anyio", "starlette.concurrency")
 
-# A job that outlives one of these calls keeps its lock even after a block that has ended normally.
-_INTERRUPTIONS: dict[type, tuple[str, ...]] = {
-    Future: ("cancel", "result"), Popen: ("terminate", "kill"), BaseProcess: ("terminate", "kill"),
-}
+# The threads that have not yet begun to run, by their id.
+_starting: dict[int, tuple[Job, "Future[None]"]] = {}
+
+# The futures whose callbacks are work.
+_followed: "WeakSet[Future[Any]]" = WeakSet()
 
 
 def install() -> None:
     _wrap(asyncio, "run_coroutine_threadsafe", _start_task)
     _wrap(ThreadPoolExecutor, "submit", _submit)
     _wrap(ProcessPoolExecutor, "submit", _submit)
+    _wrap(Future, "add_done_callback", _add_callback)
+    _wrap(threading.Thread, "_bootstrap_inner", _run_thread, needs_scope=False)
     _wrap(threading.Thread, "start", _start_thread)
-    _wrap(Popen, "__init__", processes.start)
+    _wrap(threading.Thread, "join", _join_thread)
+    _wrap(subprocess.Popen, "__init__", processes.start)
     _wrap(BaseProcess, "start", processes.start_worker)
-    for interruptible, names in _INTERRUPTIONS.items():
-        for name in names:
-            _wrap(interruptible, name, mark_interrupted)
+
+    # A job that outlives one of these calls keeps its lock even after a block that has ended normally. gevent can replace Popen.
+    for name in ("cancel", "result"):
+        _wrap(Future, name, mark_interrupted)
+    for name in ("terminate", "kill"):
+        _wrap(subprocess.Popen, name, mark_interrupted)
+        _wrap(BaseProcess, name, mark_interrupted)
     if "anyio" in sys.modules:
         # FastAPI and Starlette use AnyIO's threads.
         _wrap(importlib.import_module("anyio.to_thread"), "run_sync", _submit_to_anyio)
@@ -46,14 +58,15 @@ def install() -> None:
         _wrap(owner, "subprocess_shell", processes.start_async)
 
 
-def _wrap(owner: object, name: str, track: Callable[..., object]) -> None:
+def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: bool = True) -> None:
     """Replaces a function once, also in the modules that have imported it by name. Outside of a scope, it works as before."""
     if hasattr(original := getattr(owner, name), "_coordination_wrapper"):
         return
 
     @functools.wraps(original)
     def start(*args: object, **options: object) -> object:
-        return track(scopes, original, *args, **options) if (scopes := find_scopes()) else original(*args, **options)
+        scopes = find_scopes() if needs_scope else None
+        return original(*args, **options) if needs_scope and not scopes else track(scopes, original, *args, **options)
 
     setattr(start, "_coordination_wrapper", True)
     setattr(owner, name, start)
@@ -66,14 +79,37 @@ def _start_task(scopes: set[JobScope], create: Callable[..., Any], /, *args: obj
     """A library's task keeps no lock, but passes its scopes on."""
     job = Job("task", scopes, "asyncio", "contextlib")
     task = job.create_task(create, *args, **options)
-    if job.is_own:
-        # run_coroutine_threadsafe returns a future without a loop.
-        loop: Any = getattr(task, "get_loop", lambda: options.get("loop") or args[1])()
-        job.stop = lambda: post(loop, task.cancel)
-        job.is_interrupted = lambda: bool(getattr(task, "cancelling", bool)())
-        job.begin(lambda: not (task.done() or loop.is_closed()))
-    task.add_done_callback(job.end)
+    if not job.is_own:
+        task.add_done_callback(job.end)
+    elif isinstance(task, Future):
+        # It is the result of run_coroutine_threadsafe.
+        _follow_task(job, task, options.get("loop") or args[1])
+        _followed.add(task)
+    else:
+        _follow_task(job, task, task.get_loop())
     return task
+
+
+def _follow_task(job: Job, task: Any, loop: Any) -> None:
+    """The job ends one turn of the loop after its task, when the task's other callbacks have run."""
+    is_ending = False
+
+    def is_running() -> bool:
+        """A task that has awaited this one can block the loop, and the loop can stop."""
+        if not task.done():
+            return not loop.is_closed()
+        return bool(loop.is_running()) and not (is_ending and asyncio.current_task(loop))
+
+    def end(_: object) -> None:
+        nonlocal is_ending
+        is_ending = True
+        post(loop, job.end)
+
+    job.stop = lambda: post(loop, task.cancel)
+    job.is_interrupted = lambda: bool(getattr(task, "cancelling", bool)())
+    job.is_over_for_caller = lambda: task.done() and (isinstance(task, Future) or asyncio._get_running_loop() is loop)
+    job.begin(is_running)
+    task.add_done_callback(end)
 
 
 def _submit(scopes: set[JobScope], submit: Callable[..., "Future[Any]"], pool: object, /, *args: object, **options: object) -> object:
@@ -83,7 +119,17 @@ def _submit(scopes: set[JobScope], submit: Callable[..., "Future[Any]"], pool: o
     is_local = isinstance(pool, ThreadPoolExecutor) and type(pool).__name__ != "InterpreterPoolExecutor"
     future = submit(pool, *((job.run,) if is_local else ()), *args, **options)
     _follow(job, future)
+    _followed.add(future)
     return future
+
+
+def _add_callback(scopes: set[JobScope], add: Callable[..., None], future: "Future[Any]", fn: Callable[..., object]) -> None:
+    """A future is done before its callbacks run, so each of the application's callbacks is a job."""
+    if future not in _followed or future.done() or not (job := Job("callback", scopes)).is_own:
+        return add(future, fn)
+    _follow(job, ended := Future[None]())
+    job.is_interrupted = lambda: is_marked(future)
+    return add(future, lambda _: _run_once(job, ended, functools.partial(fn, future)))
 
 
 async def _submit_to_anyio(scopes: set[JobScope], run_sync: Any, /, func: Callable[..., object], *args: object, **options: object) -> Any:
@@ -95,16 +141,35 @@ async def _submit_to_anyio(scopes: set[JobScope], run_sync: Any, /, func: Callab
         future.cancel()
 
 
-def _start_thread(scopes: set[JobScope], start: Callable[[threading.Thread], None], thread: Any) -> None:
+def _start_thread(scopes: set[JobScope], start: Callable[..., object], thread: Any, /, *args: object, **options: object) -> object:
     """`is_alive` cannot be used: before Python 3.13, it is false after an interrupted `join`."""
-    if (job := Job("thread", scopes)).is_own and thread.ident is None:
-        job.is_daemon = thread.daemon
+    if id(thread) not in _starting and thread.ident is None and (job := Job("thread", scopes)).is_own:
+        job.is_daemon = lambda: thread.daemon and not is_marked(thread)
         _follow(job, future := Future[None]())
-        thread.run = functools.partial(_run_once, job, future, thread.run)
+        _starting[id(thread)] = job, future
     try:
-        start(thread)
-    except RuntimeError:
-        job.end()
+        return start(thread, *args, **options)
+    except BaseException:
+        # A signal handler can also raise after the start.
+        if thread not in threading.enumerate() and (failed := _starting.pop(id(thread), None)):
+            failed[0].end()
+        raise
+
+
+def _run_thread(_: object, bootstrap: Callable[[threading.Thread], None], thread: threading.Thread) -> None:
+    """Encloses `run`, which a subclass or another library can replace."""
+    if started := _starting.pop(id(thread), None):
+        _run_once(*started, functools.partial(bootstrap, thread))
+    else:
+        bootstrap(thread)
+
+
+def _join_thread(_: object, join: Callable[..., object], thread: threading.Thread, /, *args: object, **options: object) -> object:
+    """A daemon thread is work if an exception has interrupted the wait for it."""
+    try:
+        return join(thread, *args, **options)
+    except BaseException:
+        mark(thread)
         raise
 
 

@@ -32,6 +32,8 @@ class Position:
         self.is_scoped = False
         #: Whether the application has released it. The key stays until its jobs have ended.
         self.is_released = False
+        #: Whether `with_lock` or `run_as_leader` runs its work.
+        self.has_runner = False
         self.find_jobs: Callable[[], list[Job]] = list
         #: The thread that runs the work.
         self.owner: threading.Thread | None = None

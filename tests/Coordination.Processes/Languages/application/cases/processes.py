@@ -1,12 +1,14 @@
 """Child processes and their descendants."""
 
 import asyncio
+import multiprocessing
 import os
 import subprocess
+import sys
 
 from coordination import AsyncClient, LockLostError
 
-from .common import assert_released, client, endpoints, is_held, name, raises, remove
+from .common import assert_released, client, endpoints, is_held, name, other, raises, remove
 
 
 async def case_shell():
@@ -83,3 +85,34 @@ def case_children():
         assert is_held()
         os.close(writer)
         assert_released()
+
+
+def case_descendants():
+    """Programs such as npm and Python close the descriptors that they have inherited."""
+    def run():
+        subprocess.run("echo; exec cat", shell=True, stdin=reader, stdout=started[1])
+
+    def kill(*positional, **options):
+        script = "import subprocess; subprocess.run('echo; exec cat', shell=True)"
+        with subprocess.Popen([sys.executable, "-Sc", script], -1, None, reader, started[1], *positional, **options) as process:
+            os.read(started[0], 1)
+            process.kill()
+
+    def kill_worker():
+        (worker := multiprocessing.get_context("fork").Process(target=run)).start()
+        os.read(started[0], 1)
+        worker.kill()
+        worker.join()
+
+    started = os.pipe()
+    for work in (kill, lambda: kill(None, None, True, False, None, {}, start_new_session=True), kill_worker):
+        reader, writer = os.pipe()
+        client.with_lock(name, lambda _: work())
+        assert not other.try_lock(name, wait=0.1), work
+        os.close(writer)
+        assert_released()
+
+    # Apart from the marker, a child has its usual environment.
+    os.putenv("SET_BY_C", "1")
+    usual, marked = subprocess.check_output(["env", "-0"]), client.with_lock(name, lambda _: subprocess.check_output(["env", "-0"]))
+    assert [one[:17] for one in set(usual.split(b"\0")) ^ set(marked.split(b"\0"))] == [b"COORDINATION_JOB_"]

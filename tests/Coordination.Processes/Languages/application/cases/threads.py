@@ -152,3 +152,24 @@ def case_interrupted():
             os.write(writer, b"x")
             assert was_held, work
             assert_released()
+
+
+async def case_callbacks():
+    def record(_):
+        attempts.append(other.try_lock(name, wait=0.3))
+
+    def submit(callback):
+        finish = threading.Event()
+        pool.submit(finish.wait).add_done_callback(callback)
+        finish.set()
+
+    attempts = []
+    with ThreadPoolExecutor() as pool:
+        async with AsyncClient(endpoints) as own:
+            for work in (
+                lambda _: submit(record), lambda _: submit(lambda _: pool.submit(record, None)),
+                lambda _: asyncio.create_task(asyncio.sleep(0.02)).add_done_callback(record),
+            ):
+                await own.with_lock(name, work)
+                async with own.lock(name):
+                    assert attempts.pop() is None
