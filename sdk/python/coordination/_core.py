@@ -109,16 +109,42 @@ class Core:
         return Call(self.loop, begin)
 
     def exit(self) -> None:
-        """Called when the interpreter exits. Releases the locks of a closed client, unless daemon threads may still use them."""
+        """Called when the interpreter exits. Completes the releases that wait for processes, and releases the locks of a closed client."""
+        def is_over(position: Position) -> bool:
+            """The holder can be a daemon thread."""
+            is_holder_done = position.owner is caller or not (position.owner and position.owner.is_alive())
+            return position.is_released or (is_closed and (is_alone or (is_holder_done and not position.is_scoped)))
+
         async def finish() -> None:
-            ended = [one for one in self._holds if one.leaving or ((one.is_released or is_over) and not one.find_jobs())]
+            await self._await_processes()
+            ended = [one for one in self._holds if one.leaving or (is_over(one) and not one.find_jobs())]
             for position in self._holds.difference(ended) if self._is_draining else ():
                 log.warning("%s is left to expire, because its work may still run. Release it before the exit.", position.ticket.key)
             await asyncio.gather(*(position.leave() for position in ended))
 
-        is_over = self._is_draining and _is_alone(threading.current_thread())
+        caller = threading.current_thread()
+        is_closed, is_alone = self._is_draining and _is_alone(caller, ignores_daemons=True), _is_alone(caller)
+        for job in (job for position in self._find_awaited() for job in position.find_jobs()):
+            job.close_pipes()
         with suppress(CancelledError):
             Call(self.loop, finish).wait()
+
+    async def _await_processes(self) -> None:
+        """A child outlives this process, and the lease would expire beside it. After a loss, the release needs a turn to terminate it."""
+        while held := self._find_awaited():
+            # Work on a daemon thread must not start further processes.
+            self._is_closing = True
+            for position in held:
+                position.stop()
+            is_lost = not any(position.remaining() for position in held)
+            await asyncio.sleep(2 * _CHECK_SECONDS)
+            if is_lost:
+                return
+
+    def _find_awaited(self) -> list[Position]:
+        """A program for release 0.3 can start a server under a lock, and exit without a release."""
+        holds = (one for one in self._holds.copy() if one.is_released or one.has_runner)
+        return [one for one in holds if any(job.kind == "process" for job in one.find_jobs())]
 
     def _add(self, position: Position, owner: threading.Thread) -> None:
         def remove() -> None:
@@ -181,7 +207,7 @@ class Core:
 
 def is_idle(position: Position, thread: threading.Thread, ignores_daemons: bool = False) -> bool:
     """Returns whether only this thread can still work under a lock."""
-    return all(ignores_daemons and job.is_daemon for job in position.find_jobs()) and _is_alone(thread, ignores_daemons)
+    return not position.find_jobs() and _is_alone(thread, ignores_daemons)
 
 
 def _is_alone(thread: threading.Thread, ignores_daemons: bool = False) -> bool:
@@ -203,7 +229,19 @@ def _leak(core: Core) -> None:
         ctypes.pythonapi.Py_IncRef(ctypes.py_object((core, asyncio.all_tasks(core.loop))))
 
 
-@atexit.register
+class _LastExitHandler:
+    """The application's exit handlers can still work, or stop child processes. atexit drops its references after the last of them."""
+
+    _is_exiting = False
+
+    def __call__(self) -> None:
+        self._is_exiting = True
+
+    def __del__(self) -> None:
+        if self._is_exiting:
+            _exit_all()
+
+
 def _exit_all() -> None:
     for core in _cores.copy():
         if core.loop.is_inherited:
@@ -214,10 +252,11 @@ def _exit_all() -> None:
 
 @functools.cache
 def _hook_worker_exit(_process: int) -> None:
-    """A worker of multiprocessing exits without atexit."""
+    """A worker of multiprocessing exits without atexit. A negative priority follows the end of its own workers."""
     if multiprocessing.parent_process():
-        multiprocessing.util.Finalize(None, _exit_all, exitpriority=0)
+        multiprocessing.util.Finalize(None, _exit_all, exitpriority=-100)
 
 
+atexit.register(_LastExitHandler())
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_abandon_all)
