@@ -136,7 +136,7 @@ export class Client implements AsyncDisposable {
 
   /**
    * Drains all instances, cancels all waits, and signals the work under all locks. It then waits up to `stopTimeoutMs` for their
-   * release. It releases no lock whose work may still run. If the function that has campaigned calls it, it resigns.
+   * release. It releases no lock whose work may still run. If the function that has campaigned calls it, that is a `release`.
    */
   close(): Promise<void> {
     return (this.#closed ??= this.#close(new Caller(Client.prototype.close)));

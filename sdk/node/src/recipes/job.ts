@@ -5,6 +5,14 @@ import { createMarker, type Descendant, findSession } from "./descendants.js";
 /** Other signals, such as SIGHUP, do not ask a process to end. */
 const STOP_SIGNALS: unknown[] = [undefined, "SIGTERM", "SIGKILL", "SIGINT", "SIGQUIT", 15, 9, 2, 3];
 
+/** What another process needs to find a job's processes. */
+export interface JobTrace {
+  /** The child, unless it has ended. */
+  child: number | undefined;
+  marker: string;
+  session: number;
+}
+
 /** A child process with its descendants, or a worker thread. */
 export class Job {
   name = "a worker thread";
@@ -14,45 +22,60 @@ export class Job {
   /** After `unref`, it keeps neither the process nor a lock. */
   isReferenced = true;
   readonly #marker = createMarker();
-  #session: number | undefined;
-  #pid: number | undefined;
+  #child: ChildProcess | undefined;
+  #isDetached = false;
 
-  private constructor(handle: ChildProcess | Worker) {
+  private constructor(handle: ChildProcess | Worker, onChange: (job: Job) => void) {
     before(handle, "ref", () => (this.isReferenced = true));
     before(handle, "unref", () => (this.isReferenced = false));
     handle.once("exit", (_: unknown, signal: unknown) => {
       this.isRunning = false;
       this.isInterrupted ||= Boolean(signal);
+      onChange(this);
     });
   }
 
   /** Node announces a child before it spawns it, so its environment can still change. */
-  static followProcess(child: ChildProcess, onInterrupt: (job: Job) => void): Job {
-    const job = new Job(child);
+  static followProcess(child: ChildProcess, onChange: (job: Job) => void): Job {
+    const job = new Job(child, onChange);
     before(child, "spawn", (options: { file: string; envPairs?: string[]; detached?: boolean }) => {
       options.envPairs?.push(`${job.#marker}=1`);
+      [job.#child, job.#isDetached] = [child, Boolean(options.detached)];
 
       // A failed spawn has no pid, and no event `exit`.
       queueMicrotask(() => {
-        job.#pid = child.pid;
         job.isRunning &&= child.pid !== undefined;
         job.name = `the process ${options.file} (${child.pid})`;
-        job.#session = options.detached ? child.pid : findSession(process.pid);
       });
     });
-    before(child, "kill", (signal: unknown) => STOP_SIGNALS.includes(signal) && onInterrupt(job));
+    before(child, "kill", (signal: unknown) => STOP_SIGNALS.includes(signal) && job.#interrupt(onChange));
     return job;
   }
 
-  static followWorker(worker: Worker, onInterrupt: (job: Job) => void): Job {
-    const job = new Job(worker);
-    before(worker, "terminate", () => onInterrupt(job));
+  static followWorker(worker: Worker, onChange: (job: Job) => void): Job {
+    const job = new Job(worker, onChange);
+    before(worker, "terminate", () => job.#interrupt(onChange));
     return job;
   }
 
   /** A daemon, such as an SSH agent, starts its own session, and is not included. */
   includes({ marker, session, pid }: Descendant): boolean {
-    return marker === this.#marker && session === this.#session && pid !== this.#pid;
+    return marker === this.#marker && session === this.#findSession() && pid !== this.#child?.pid;
+  }
+
+  /** Returns nothing for a worker thread. */
+  trace(): JobTrace[] {
+    const child = this.#child?.pid;
+    return child ? [{ child: this.isRunning ? child : undefined, marker: this.#marker, session: this.#findSession()! }] : [];
+  }
+
+  #findSession(): number | undefined {
+    return this.#isDetached ? this.#child?.pid : findSession(process.pid);
+  }
+
+  #interrupt(onChange: (job: Job) => void): void {
+    this.isInterrupted = true;
+    onChange(this);
   }
 }
 

@@ -88,7 +88,7 @@ export class Lock implements AsyncDisposable {
 
   /**
    * Releases the lock, or resigns. Call it also after a loss. It never rejects: without a response, the lock expires.
-   * It first waits for the child processes that the lock's signal has stopped.
+   * It first waits for the child processes that were killed while it was held, and for their descendants.
    */
   release(): Promise<void> {
     return this.releaseAfterJobs(!this.isLost);
@@ -113,6 +113,9 @@ export class Lock implements AsyncDisposable {
     this.#stopped ??= { reason };
     this.#abort();
     this.#letExit();
+    if (reason !== RELEASED) {
+      this.scope.end(this.loss ? "lost" : "stopped");
+    }
   }
 
   #abort(): void {
@@ -122,8 +125,9 @@ export class Lock implements AsyncDisposable {
   }
 
   async #release(isDone: boolean): Promise<void> {
-    this.position.onLoss = undefined;
     await this.scope.close(this.position, isDone);
+    this.position.check();
+    this.position.onLoss = undefined;
     for (const step of this.beforeRelease) {
       await step();
     }
@@ -135,11 +139,10 @@ export class Lock implements AsyncDisposable {
   #lose(): void {
     const loss = (this.loss = new LockLostError(this.position.loss));
     this.stop(loss);
-    this.scope.terminateDescendants();
 
     // A callback that throws must not interrupt the session, or the other callbacks.
     this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => callback(loss)));
-    if (!this.isScoped) {
+    if (!this.isScoped && !this.#releasing) {
       queueMicrotask(this.#onEnd);
     }
   }

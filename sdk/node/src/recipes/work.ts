@@ -31,7 +31,10 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
     }
 
     const result = checkResult(await lock.scope.run(() => work(lock)));
-    if (lock.isLost && lock.loss) {
+
+    // The lock can also be lost while the release waits for a child process.
+    await lock.releaseAfterJobs(false);
+    if (lock.loss) {
       throw lock.loss;
     }
 
@@ -83,6 +86,8 @@ export async function runAsLeader(
         throw error;
       }
 
+      // Work that has returned is not done if its child processes have lost the leadership.
+      state.isDone &&= registration !== undefined;
       if (!state.hasWarned) {
         state.hasWarned = true;
         context.warn(`the election ${name}, or the work of its leader, failed and is retried`, error);
