@@ -24,16 +24,18 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
     [InlineData("shielded"), InlineData("batch"), InlineData("leftovers"), InlineData("tasks"), InlineData("join")]
     [InlineData("shell"), InlineData("exit"), InlineData("handed"), InlineData("released"), InlineData("libraries"), InlineData("children")]
-    [InlineData("interrupted"), InlineData("cycle"), InlineData("watcher")]
+    [InlineData("interrupted"), InlineData("cycle"), InlineData("watcher"), InlineData("wrapped"), InlineData("installed")]
+    [InlineData("daemons"), InlineData("late"), InlineData("descendants"), InlineData("callbacks"), InlineData("gevent")]
     public async Task A_case_passes_in_Python(string name)
     {
-        await ClientPackages.RequireModulesAsync("anyio");
+        await ClientPackages.RequireModulesAsync("anyio", "gevent");
         var run = await ClientPackages.RunAsync(ClientPackages.Python, "idioms.py", name, Endpoints);
 
         Assert.True(run.Errors.Length == 0, run.Errors);
     }
 
-    [Theory, InlineData("resumed"), InlineData("resigned"), InlineData("children"), InlineData("leftovers")]
+    [Theory, InlineData("resumed"), InlineData("resigned"), InlineData("children"), InlineData("leftovers"), InlineData("killed")]
+    [InlineData("exit")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 

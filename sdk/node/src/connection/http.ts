@@ -114,7 +114,7 @@ export class Http {
     const outgoing = (isSecure ? https : http).request(url, {
       method: request.method,
       path: url.pathname.replace(/\/$/, "") + request.path,
-      headers: { ...(request === IDENTIFY ? { connection: "close" } : this.#createHeaders()), [CLUSTER_HEADER]: expected ?? "any" },
+      headers: request === IDENTIFY ? { connection: "close", [CLUSTER_HEADER]: expected ?? "any" } : this.createHeaders(),
       agent: isSecure ? this.#secure : this.#plain,
     });
     const ends = [
@@ -153,10 +153,11 @@ export class Http {
     this.#secure.destroy();
   }
 
-  #createHeaders(): Record<string, string> {
+  createHeaders(): Record<string, string> {
     const credentials = this.endpoints.readCredentials();
     const basic = credentials && Buffer.from(`${credentials.user}:${credentials.password}`).toString("base64");
-    return { "content-type": "application/json", ...(basic && { authorization: `Basic ${basic}` }) };
+    const cluster = this.endpoints.pin.id ?? "any";
+    return { "content-type": "application/json", [CLUSTER_HEADER]: cluster, ...(basic && { authorization: `Basic ${basic}` }) };
   }
 
   #checkCluster(address: string, expected: string | undefined, headers: http.IncomingHttpHeaders): void {

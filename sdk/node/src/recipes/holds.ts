@@ -4,12 +4,14 @@ import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
 import type { Caller } from "./caller.js";
+import { setExitHandler, settleAtExit } from "./exit.js";
 import { Lock } from "./lock.js";
 
 /** The locks and waits of a client, and the rule for closing it: nothing is released while its work may still run. */
 export class Holds {
   readonly #locks = new Set<Lock>();
   readonly #changed = new Condition();
+  readonly #onExit = () => settleAtExit(this.context, [...this.#locks]);
   #waits = 0;
 
   constructor(readonly context: Context) {}
@@ -26,10 +28,16 @@ export class Holds {
       }
 
       const lock: Lock = new Lock(position, () => {
-        this.#locks.delete(lock);
+        if (this.#locks.delete(lock) && this.#locks.size === 0) {
+          setExitHandler(this.#onExit, false);
+        }
+
         this.#changed.notify();
       });
-      this.#locks.add(lock);
+      if (this.#locks.add(lock).size === 1) {
+        setExitHandler(this.#onExit, true);
+      }
+
       return lock;
     } finally {
       letExit();
@@ -54,6 +62,7 @@ export class Holds {
     };
     if (this.#locks.size > 0) {
       process.once("beforeExit", resume);
+      setExitHandler(this.#onExit, true);
     }
 
     const released = this.#changed.until(() => this.#locks.size + this.#waits === 0);

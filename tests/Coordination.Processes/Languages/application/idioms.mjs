@@ -24,7 +24,7 @@ async function assertHeldUntil(call, finish) {
 }
 
 // The shell's child runs until the test closes its connection, or until it is terminated.
-const script = () => `bash -c 'exec cat </dev/tcp/127.0.0.1/${server.address().port}'; true`;
+const script = (first = "") => `bash -c '${first} exec cat </dev/tcp/127.0.0.1/${server.address().port}'; true`;
 const connected = async () => (await once(server, "connection"))[0].resume();
 
 /** Like `await using`, which Node 20 lacks. */
@@ -39,6 +39,7 @@ async function using(lock, work) {
 
 // As in a service, the event loop is never empty.
 const server = createServer().listen(0, "127.0.0.1");
+await once(server, "listening");
 
 await {
   async sigterm() {
@@ -92,13 +93,14 @@ await {
     await lock.release();
   },
   async children() {
-    const run = ({ signal }) => promisify(execFile)("sh", ["-c", script()], { signal });
+    const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
+    const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
     const unscoped = async (own) => {
       const lock = await own.lock(name);
-      await run(lock).finally(() => lock.release());
+      await stubborn(lock).finally(() => lock.release());
     };
     for (const start of [
-      (own) => own.withLock(name, run), unscoped, async (own) => using(await own.lock(name), run),
+      (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
       async (own) => using(await own.lock(name), (lock) => Promise.race([promisify(exec)(script()), stopped(lock)])),
     ]) {
       const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: (warning) => warnings.push(warning.message) });
@@ -117,6 +119,60 @@ await {
       await (start && Promise.all([start(leadership), connected().then(() => remove(leadership))]));
     });
     deepEqual(counts, [0, 0, 0]);
+
+    // It does the same at a stop, also for a child that the work kills later.
+    const killLater = async (leadership) => {
+      const child = spawn(script(), { shell: true });
+      await stopped(leadership);
+      child.kill();
+      await once(child, "close");
+    };
+    for (const work of [run, drain, killLater]) {
+      const stop = new AbortController();
+      await Promise.all([client.runAsLeader(name, work, { signal: stop.signal }), connected().then(() => stop.abort())]);
+      equal(await other.leader(name), null);
+    }
+  },
+  async killed() {
+    // A lock without a scope waits for killed children, wherever it was acquired.
+    const acquire = async () => (await 0, client.lock(name));
+    for (const [command, kill] of [
+      [script(), (child) => child.kill()], [`trap "" TERM; ${script()}`, (child) => child.kill()],
+      [script(), (child) => (process.kill(child.pid), once(child, "exit"))],
+    ]) {
+      const lock = await acquire();
+      const [child, connection] = [spawn(command, { shell: true }), await connected()];
+      await kill(child);
+      await assertHeldUntil(lock.release(), () => connection.end());
+    }
+
+    const lock = await acquire();
+    const [unrelated, optedOut] = [spawn("cat"), background(() => spawn(script(), { shell: true }))];
+    const connection = await connected();
+    optedOut.kill();
+    await client.close();
+    await lock.release();
+    [unrelated.stdin, connection].forEach((stream) => stream.end());
+  },
+  async exit() {
+    const exit = (steps) => {
+      const program = `
+        import { spawn } from "node:child_process";
+        import { Client } from "coordination-client";
+        const [name, client] = ["${name}", new Client({ endpoints: "${endpoints}", stopTimeoutMs: 0, onWarning: () => {} })];
+        ${steps};
+        process.exit();`;
+      return promisify(execFile)(process.execPath, ["--input-type=module", "-e", program]);
+    };
+    await exit("await client.lock(name); await client.close()");
+    await (await other.tryLock(name)).release();
+
+    // The child outlives the program and the TTL.
+    const work = `async () => process.exit(void spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }))`;
+    const [connection] = await Promise.all([connected(), exit(`await client.withLock(name, ${work}, { ttlMs: 2000 })`)]);
+    equal(await other.tryLock(name, { waitMs: 2700 }), null);
+    connection.end();
+    await (await other.tryLock(name, { waitMs: 10_000 })).release();
   },
   async leftovers() {
     let started, finish;
@@ -141,6 +197,13 @@ await {
   },
   async loss() {
     await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);
+    const leaveChild = (lock) => {
+      spawn("cat", { stdio: ["pipe", "ignore", "ignore"] }).on("spawn", function () {
+        lock.onLost(() => this.stdin.end());
+        void remove(lock);
+      });
+    };
+    await rejects(client.withLock(name, leaveChild), LockLostError);
     await rejects(client.withLock(name, () => JSON.parse("")), SyntaxError);
     equal(await client.withLock(name, () => 7), 7);
   },
