@@ -136,12 +136,7 @@ public sealed class FullFollowerTests
         await using var disks = await StartAsync(freeMegabytes: null, $"--max-request-bytes={4 << 20}");
         await disks.LeaveFreeAsync(Full, megabytes: 6);
         await disks.AwaitOutputAsync(Full, "the disk is full");
-
-        // As the leader, it would store the entry.
-        var maintenance = new Maintenance.MaintenanceClient(disks.Channel(Full));
-        await Eventually.Holds(async () =>
-            await maintenance.StatusAsync(new(), cancellationToken: Token) is { Leader: not 0 } status
-            && status.Leader != status.Header.MemberId);
+        await UntilItFollowsAsync(disks);
 
         await Eventually.Succeeds(
             () => disks.Keys().PutAsync(new() { Key = ByteString.CopyFromUtf8("b/0"), Value = SmallDisks.Noise(3 << 20) }).ResponseAsync,
@@ -185,6 +180,7 @@ public sealed class FullFollowerTests
             {
                 await disks.LeaveFreeAsync(Full, megabytes);
                 await UntilRefusedAsync(disks, () => disks.Client(Full).GrantAsync(ttl: 600), LeftBehind);
+                await UntilItFollowsAsync(disks);
             }
 
             return disks;
@@ -195,6 +191,12 @@ public sealed class FullFollowerTests
             throw;
         }
     }
+
+    /// <summary>A full leader already refuses its own clients, but stores the entries of others until its successor leads.</summary>
+    private static Task UntilItFollowsAsync(SmallDisks disks) => Eventually.Holds(
+        async () => await new Maintenance.MaintenanceClient(disks.Channel(Full)).StatusAsync(new(), cancellationToken: Token)
+            is { Leader: not 0 } status && status.Leader != status.Header.MemberId,
+        disks.Describe);
 
     /// <summary>Repeats a call until it is refused for a reason. Any unrelated error fails the test.</summary>
     private static Task UntilRefusedAsync(SmallDisks disks, Func<Task> call, string reason) => Eventually.FindsNoProblem(
