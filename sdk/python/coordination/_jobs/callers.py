@@ -1,49 +1,73 @@
 """Finds the code that starts a job, and distinguishes the application from its libraries."""
 
+import asyncio
 import functools
 import os
 import re
 import sys
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
-from types import CodeType, FrameType, FunctionType, MethodType
+from types import CodeType, CoroutineType, FrameType, FunctionType, MethodType
+from typing import Any
 
 _PACKAGE = __name__.rsplit(".", 2)[0]
 _INSTALLED = re.compile(r"\b(site|dist)-packages[/\\]")
 
+# These modules keep idle threads and processes until their shutdown.
+_POOLS = {"concurrent.futures.thread", "concurrent.futures.process", "multiprocessing.pool", "multiprocessing.queues",
+          "multiprocessing.managers", "logging.handlers"}
 
-def find_caller(*forwarders: str) -> tuple[str, str]:
+
+def find_caller(*forwarders: str, finds_pools: bool = False) -> tuple[str, str] | None:
     """Returns the installed package of the code that has called this package, or "" for other code, and its line.
 
-    :param forwarders: The modules that only act for their caller.
-    """
-    frame, skipped = sys._getframe(), tuple(f"{module}." for module in (_PACKAGE, "wrapt", *forwarders))
-    callees: set[CodeType] = set()
-    while True:
-        module, path = getattr(frame.f_globals.get("__spec__"), "name", str(frame.f_globals.get("__name__"))), frame.f_code.co_filename
-        package = module.partition(".")[0]
-        is_installed = package in sys.stdlib_module_names or bool(_INSTALLED.search(path))
+    The standard library only acts for its caller. The result is None if the current job, task or callback has no other code.
 
-        # The event loop runs its callbacks in asyncio.events. The frames below that have not asked for the start.
-        is_skipped = module != "asyncio.events" and (f"{module}.".startswith(skipped) or (is_installed and _is_wrapper(frame, callees)))
-        if not (is_skipped and frame.f_back):
+    :param forwarders: Other modules that only act for their caller.
+    :param finds_pools: Whether a pool of the standard library is a caller too, as it is for its own workers.
+    """
+    frame: FrameType | None = sys._getframe()
+    skipped, callees = tuple(f"{module}." for module in (_PACKAGE, "wrapt", *forwarders)), set[CodeType]()
+    loop = asyncio._get_running_loop()
+    task = asyncio.current_task() if loop else None
+    while frame:
+        module, path = getattr(frame.f_globals.get("__spec__"), "name", str(frame.f_globals.get("__name__"))), frame.f_code.co_filename
+        package, is_installed = module.partition(".")[0], bool(_INSTALLED.search(path))
+
+        # The frames below a job or an event loop have not asked for the start. uvloop has no frames of its own.
+        if (module, frame.f_code.co_name) == (f"{__package__}.scope", "run") or (loop and module in ("asyncio.events", "asyncio.runners")):
+            return None
+        if finds_pools and module in _POOLS:
+            return package, f"{path}:{frame.f_lineno}"
+        if not (package in sys.stdlib_module_names or f"{module}.".startswith(skipped) or (is_installed and _is_wrapper(frame, callees))):
             return package if is_installed else "", f"{path}:{frame.f_lineno}"
         callees.add(frame.f_code)
-        frame = frame.f_back
+        frame = None if task and frame is getattr(task.get_coro(), "cr_frame", None) else frame.f_back
+    return None
 
 
 def is_application(package: str, known: set[str]) -> bool:
     """The application consists of the known packages, the main program, and what was installed together with one of them."""
     if package in sys.stdlib_module_names:
+        # It is one of the pools.
         return False
     return package in known or not _find_distribution(package).isdisjoint({*known, _find_program()})
 
 
 def _is_wrapper(frame: FrameType, callees: set[CodeType]) -> bool:
     """The wrappers of monitoring libraries have the function that they call in a variable. Other objects can be lazy, and are not used."""
-    values = list(frame.f_locals.values())
-    functions = (one for one in values if type(one) in (FunctionType, MethodType) or type(one).__name__.endswith("FunctionWrapper"))
-    return any(getattr(function, "__code__", None) in callees for function in functions)
+    return any(code in callees for code in _find_code(list(frame.f_locals.values())))
+
+
+def _find_code(values: list[Any]) -> Iterator[object]:
+    for one in values:
+        if type(one) is functools.partial:
+            yield from _find_code([one.func, *one.args])
+        elif type(one) is CoroutineType:
+            yield one.cr_code
+        elif type(one) in (FunctionType, MethodType) or type(one).__name__.endswith("FunctionWrapper"):
+            yield getattr(one, "__code__", None)
 
 
 def _find_program() -> str:

@@ -22,7 +22,7 @@ _forking: ContextVar[str | None] = ContextVar("coordination_forking", default=No
 
 
 def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *args: Any, **options: Any) -> None:
-    job, descendants = Job("process", scopes, "subprocess", "os", "gevent.subprocess"), Descendants()
+    job, descendants = Job("process", scopes, "gevent.subprocess"), Descendants()
     if job.is_own and len(args) > _ENVIRONMENT:
         args = (*args[:_ENVIRONMENT], descendants.mark(args[_ENVIRONMENT]), *args[_ENVIRONMENT + 1:])
     elif job.is_own:
@@ -34,7 +34,7 @@ def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *
 
 
 async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: Any) -> object:
-    job, descendants, loop = Job("process", scopes, "asyncio"), Descendants(), asyncio.get_running_loop()
+    job, descendants, loop = Job("process", scopes, "anyio"), Descendants(), asyncio.get_running_loop()
     if job.is_own:
         options["env"] = descendants.mark(options.get("env"))
     with background():
@@ -53,7 +53,7 @@ def start_worker(scopes: set[JobScope], create: Callable[..., None], process: An
             return not multiprocessing.connection.wait([process.sentinel], 0)
         return False
 
-    job, descendants = Job("process", scopes), Descendants()
+    job, descendants = Job("process", scopes, can_be_worker=True), Descendants()
     token = _forking.set(descendants.marker if job.is_own else None)
     try:
         create(process)

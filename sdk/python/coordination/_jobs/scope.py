@@ -37,7 +37,7 @@ class JobScope:
         #: The thread, task or job that has requested the lock.
         self.holder = find_runner()
         #: The installed packages that count as the application.
-        self.packages = {"", find_caller("asyncio", "contextlib")[0]}
+        self.packages = {"", _find_origin()[0]}
         self.jobs: set[Job] = set()
         #: Whether the application has declared the work done. Then only interrupted jobs keep the lock.
         self.is_done = False
@@ -53,7 +53,7 @@ class JobScope:
         self.state, runner = "released", find_runner()
 
         # `to_thread(lock.release)` hands nothing over, because no code of the application runs there.
-        is_handed = runner is not self.holder and is_application(find_caller()[0], self.packages)
+        is_handed = runner is not self.holder and (caller := find_caller()) and is_application(caller[0], self.packages)
         others = (job for job in self.jobs.copy() if is_handed and job.is_shared and job.starter != id(runner))
         for job in (*find_running_jobs(), *others, *(job for job in self.jobs.copy() if job.is_over_for_caller())):
             job.leave(self)
@@ -90,9 +90,9 @@ class JobScope:
 class Job:
     """A task, pool job, thread or process that the caller is about to start."""
 
-    def __init__(self, kind: str, scopes: set[JobScope], *forwarders: str) -> None:
-        """:param forwarders: The modules that start it for their caller."""
-        package, place = find_caller(*forwarders)
+    def __init__(self, kind: str, scopes: set[JobScope], *forwarders: str, can_be_worker: bool = False) -> None:
+        """:param forwarders: The libraries that start it for their caller."""
+        package, place = self.origin = _find_origin(*forwarders, finds_pools=can_be_worker)
         self.kind, self.name, self.scopes, self.starter = kind, f"a {kind} from {place}", scopes, id(find_runner())
         #: Libraries start endless tasks and threads on first use, which are not a lock's work.
         self.is_own = any(is_application(package, scope.packages) for scope in scopes)
@@ -105,6 +105,8 @@ class Job:
         self.is_over_for_caller: Callable[[], bool] = lambda: False
         #: The queues in which it waits without a limit, and the keys of the locks in whose `wait_lost` it waits.
         self.awaited: list[str] = []
+        #: The coroutine of `run_coroutine_threadsafe`. Its task is no second job.
+        self.coroutine: object = None
         self.stop: Callable[[], object] = lambda: None
         self.close_pipes: Callable[[], object] = lambda: None
 
@@ -193,3 +195,11 @@ def find_runner() -> object:
 
 def find_running_jobs() -> list[Job]:
     return [job for job in (_task_job.get(), _thread_jobs.get(threading.get_ident())) if job]
+
+
+def _find_origin(*forwarders: str, finds_pools: bool = False) -> tuple[str, str]:
+    """A job such as `to_thread(subprocess.run)` acts for the code that has started it."""
+    if caller := find_caller(*forwarders, finds_pools=finds_pools):
+        return caller
+    jobs = find_running_jobs()
+    return jobs[0 if asyncio._get_running_loop() else -1].origin if jobs else ("", "a callback")

@@ -14,19 +14,19 @@ from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from multiprocessing.process import BaseProcess
 from types import ModuleType
 from typing import Any
-from weakref import WeakSet
+from weakref import WeakKeyDictionary
 
-from .._thread import post
+from .._thread import Loop, post
 from . import processes
-from .scope import Job, JobScope, find_scopes, is_marked, mark, mark_interrupted
+from .scope import Job, JobScope, find_running_jobs, find_scopes, is_marked, mark, mark_interrupted
 
-_POOL_FORWARDERS = ("asyncio", "concurrent", "anyio", "starlette.concurrency")
+_POOL_FORWARDERS = ("anyio", "starlette.concurrency")
 
 # The threads that have not yet begun to run, by their id.
 _starting: dict[int, tuple[Job, "Future[None]"]] = {}
 
-# The futures whose callbacks are work.
-_followed: "WeakSet[Future[Any]]" = WeakSet()
+# The futures whose callbacks are work, with `Job.awaited`. A callback waits for whatever its future waits for.
+_followed: "WeakKeyDictionary[Future[Any], list[str]]" = WeakKeyDictionary()
 
 
 def install() -> None:
@@ -65,7 +65,8 @@ def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: b
 
     @functools.wraps(original)
     def start(*args: object, **options: object) -> object:
-        scopes = find_scopes() if needs_scope else None
+        # The client's own loop runs each call in the context of its caller.
+        scopes = find_scopes() if needs_scope and not isinstance(asyncio._get_running_loop(), Loop) else None
         return original(*args, **options) if needs_scope and not scopes else track(scopes, original, *args, **options)
 
     setattr(start, "_coordination_wrapper", True)
@@ -77,14 +78,18 @@ def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: b
 
 def _start_task(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: object) -> object:
     """A library's task keeps no lock, but passes its scopes on."""
-    job = Job("task", scopes, "asyncio", "contextlib")
+    if any(job.coroutine is one for job in find_running_jobs() for one in args if job.coroutine):
+        return create(*args, **options)
+    job = Job("task", scopes)
+    if getattr(create, "__name__", "") == "run_coroutine_threadsafe":
+        job.coroutine = options.get("coro") or args[0]
     task = job.create_task(create, *args, **options)
     if not job.is_own:
         task.add_done_callback(job.end)
     elif isinstance(task, Future):
         # It is the result of run_coroutine_threadsafe.
         _follow_task(job, task, options.get("loop") or args[1])
-        _followed.add(task)
+        _followed[task] = job.awaited
     else:
         _follow_task(job, task, task.get_loop())
     return task
@@ -119,14 +124,16 @@ def _submit(scopes: set[JobScope], submit: Callable[..., "Future[Any]"], pool: o
     is_local = isinstance(pool, ThreadPoolExecutor) and type(pool).__name__ != "InterpreterPoolExecutor"
     future = submit(pool, *((job.run,) if is_local else ()), *args, **options)
     _follow(job, future)
-    _followed.add(future)
+    _followed[future] = job.awaited
     return future
 
 
 def _add_callback(scopes: set[JobScope], add: Callable[..., None], future: "Future[Any]", fn: Callable[..., object]) -> None:
     """A future is done before its callbacks run, so each of the application's callbacks is a job."""
-    if future not in _followed or future.done() or not (job := Job("callback", scopes)).is_own:
+    only_forwards = getattr(fn, "__module__", None) == "asyncio.futures"
+    if only_forwards or future not in _followed or future.done() or not (job := Job("callback", scopes)).is_own:
         return add(future, fn)
+    job.awaited = _followed[future]
     _follow(job, ended := Future[None]())
     job.is_interrupted = lambda: is_marked(future)
     return add(future, lambda _: _run_once(job, ended, functools.partial(fn, future)))
@@ -143,7 +150,7 @@ async def _submit_to_anyio(scopes: set[JobScope], run_sync: Any, /, func: Callab
 
 def _start_thread(scopes: set[JobScope], start: Callable[..., object], thread: Any, /, *args: object, **options: object) -> object:
     """`is_alive` cannot be used: before Python 3.13, it is false after an interrupted `join`."""
-    if id(thread) not in _starting and thread.ident is None and (job := Job("thread", scopes)).is_own:
+    if id(thread) not in _starting and thread.ident is None and (job := Job("thread", scopes, can_be_worker=True)).is_own:
         job.is_daemon = lambda: thread.daemon and not is_marked(thread)
         _follow(job, future := Future[None]())
         _starting[id(thread)] = job, future
