@@ -9,7 +9,7 @@ from ._async_work import run_work
 from ._base import BaseClient
 from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
-from ._jobs import JobScope, enter_scope
+from ._jobs import JobScope, enter_scope, find_running_jobs
 from ._lock import AsyncLock, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
@@ -111,8 +111,9 @@ class AsyncClient(BaseClient):
     async def close(self) -> None:
         """See `Client.close`. It waits for other tasks to release their locks."""
         self._is_closed, caller, is_only_task = True, threading.current_thread(), len(asyncio.all_tasks()) == 1
+        own = find_running_jobs()
         with suppress(CancelledError):
-            await self._core.close(caller if is_only_task else None, lambda one: is_only_task and is_idle(one, caller)).wait_async()
+            await self._core.close(caller if is_only_task else None, lambda one: is_only_task and is_idle(one, caller, own)).wait_async()
 
     async def __aenter__(self) -> "AsyncClient":
         return self

@@ -12,7 +12,7 @@ from ._cancellation import Cancellation
 from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
 from ._greenlets import is_in_hub
-from ._jobs import JobScope, enter_scope
+from ._jobs import JobScope, enter_scope, find_running_jobs
 from ._lock import Lock, is_on_event_loop, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
@@ -143,9 +143,9 @@ class Client(BaseClient):
 
         # As in release 0.3, a thread that ends normally releases its own locks, even if it leaves daemon threads behind.
         is_normal = not (self._is_closed or sys.exc_info()[1] or has_stop_handler())
-        self._is_closed, caller = True, threading.current_thread()
+        self._is_closed, caller, own = True, threading.current_thread(), find_running_jobs()
         with suppress(CancelledError):
-            closing = self._core.close(caller, lambda one: is_caller_done and is_idle(one, caller, is_normal and one.owner is caller))
+            closing = self._core.close(caller, lambda one: is_caller_done and is_idle(one, caller, own, is_normal and one.owner is caller))
             if is_in_hub():
                 closing.begin()
             else:

@@ -5,7 +5,7 @@ import functools
 import multiprocessing.util
 import os
 import threading
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from typing import Any, TypeVar
 
@@ -205,9 +205,9 @@ class Core:
             log.warning("%s was not released within %s s after the close; it stays held until %s.", position.ticket.key, timeout, outcome)
 
 
-def is_idle(position: Position, thread: threading.Thread, ignores_daemons: bool = False) -> bool:
-    """Returns whether only this thread can still work under a lock."""
-    return not position.find_jobs() and _is_alone(thread, ignores_daemons)
+def is_idle(position: Position, thread: threading.Thread, own: Sequence[Job] = (), ignores_daemons: bool = False) -> bool:
+    """Returns whether only this thread can still work under a lock. `own` has the jobs that it runs."""
+    return all(job in own for job in position.find_jobs()) and _is_alone(thread, ignores_daemons)
 
 
 def _is_alone(thread: threading.Thread, ignores_daemons: bool = False) -> bool:

@@ -41,8 +41,8 @@ async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *arg
         transport, protocol = await create(*args, **options)
     process = transport.get_extra_info("subprocess")
     job.is_interrupted = lambda: is_marked(process) or _is_killed(transport.get_returncode())
-    job.close_pipes = lambda: _close_pipes(process)
-    _follow(job, transport.get_pid(), lambda: transport.get_returncode() is None and not loop.is_closed(), descendants)
+    job.close_pipes = lambda: _close_pipes(process) if process else _close_sockets(transport)
+    _follow(job, child := transport.get_pid(), lambda: transport.get_returncode() is None and _is_running(child, loop), descendants)
     return transport, protocol
 
 
@@ -68,6 +68,15 @@ def _mark_fork() -> None:
         os.environ[marker] = "1"
 
 
+def _is_running(child: int, loop: asyncio.AbstractEventLoop) -> bool:
+    """A blocked or closed loop does not notice the end of its child. This leaves the exit code for the loop."""
+    if not hasattr(os, "waitid"):
+        return not loop.is_closed()
+    with suppress(ChildProcessError):
+        return not os.waitid(os.P_PID, child, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+    return False
+
+
 def _is_killed(return_code: int | None) -> bool:
     """What a killed process leaves behind is unfinished work. A successful one can have started a daemon."""
     return return_code is not None and return_code < 0
@@ -83,6 +92,14 @@ def _close_pipes(process: object) -> None:
                     pipe.flush()
             finally:
                 os.dup2(null.fileno(), pipe.fileno(), inheritable=False)
+
+
+def _close_sockets(transport: Any) -> None:
+    """uvloop has no Popen object, and its pipes are sockets."""
+    for pipe in (one for one in map(transport.get_pipe_transport, range(3)) if one):
+        with suppress(OSError, AttributeError), open(os.devnull, "r+b") as null:
+            if not pipe.is_closing():
+                os.dup2(null.fileno(), pipe.get_extra_info("socket").fileno(), inheritable=False)
 
 
 def _follow(job: Job, process: int, is_alive: Callable[[], bool], descendants: Descendants) -> None:

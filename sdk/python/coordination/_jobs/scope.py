@@ -1,8 +1,8 @@
 import asyncio
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from contextvars import ContextVar
+from contextlib import contextmanager, suppress
+from contextvars import Context, ContextVar
 from typing import Literal, TypeVar
 from weakref import WeakValueDictionary
 
@@ -135,6 +135,10 @@ class Job:
                 _thread_jobs.pop(thread, None)
 
     def create_task(self, create: Callable[..., T], /, *args: object, **options: object) -> T:
+        if isinstance(context := options.get("context"), Context):
+            # `asyncio.run` passes its own context. Only the caller's current one cannot be entered.
+            with suppress(RuntimeError):
+                context.run(_task_job.set, self)
         token = _task_job.set(self)
         try:
             return create(*args, **options)

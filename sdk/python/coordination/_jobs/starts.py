@@ -49,13 +49,24 @@ def install() -> None:
     if "anyio" in sys.modules:
         # FastAPI and Starlette use AnyIO's threads.
         _wrap(importlib.import_module("anyio.to_thread"), "run_sync", _submit_to_anyio)
-    if loop := asyncio._get_running_loop():
-        _wrap(loop, "create_task", _start_task)
 
-    # The class covers a loop that the work starts. The running loop can be of another class, as with uvloop.
-    for owner in filter(None, (asyncio.BaseEventLoop, loop)):
-        _wrap(owner, "subprocess_exec", processes.start_async)
-        _wrap(owner, "subprocess_shell", processes.start_async)
+    # The work can start a loop of any class, and can first import that class.
+    for owner in filter(None, (*asyncio.AbstractEventLoop.__subclasses__(), asyncio._get_running_loop())):
+        _wrap_loop(owner)
+    if "__init_subclass__" not in vars(asyncio.AbstractEventLoop):
+        setattr(asyncio.AbstractEventLoop, "__init_subclass__", classmethod(_add_loop_class))
+
+
+def _add_loop_class(owner: Any, /, **options: object) -> None:
+    super(asyncio.AbstractEventLoop, owner).__init_subclass__(**options)
+    if asyncio.AbstractEventLoop in owner.__bases__:
+        _wrap_loop(owner)
+
+
+def _wrap_loop(owner: object) -> None:
+    _wrap(owner, "create_task", _start_task)
+    _wrap(owner, "subprocess_exec", processes.start_async)
+    _wrap(owner, "subprocess_shell", processes.start_async)
 
 
 def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: bool = True) -> None:
