@@ -10,7 +10,7 @@ from ._base import BaseClient
 from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
 from ._jobs import JobScope, enter_scope, find_running_jobs
-from ._lock import AsyncLock, wait_in
+from ._lock import AsyncLock, create_lock, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
@@ -123,7 +123,7 @@ class AsyncClient(BaseClient):
 
     async def _try_hold(self, call: Call[Position | None], scope: JobScope) -> AsyncLock | None:
         position = await wait_in(scope, call)
-        return AsyncLock(self._core.loop, position, scope) if position else None
+        return create_lock(AsyncLock, self._core.loop, position, scope) if position else None
 
     async def _hold(self, call: Call[Position | None], scope: JobScope) -> AsyncLock:
         lock = await self._try_hold(call, scope)

@@ -13,7 +13,7 @@ from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
 from ._greenlets import is_in_hub
 from ._jobs import JobScope, enter_scope, find_running_jobs
-from ._lock import Lock, is_on_event_loop, wait_in
+from ._lock import Lock, create_lock, is_on_event_loop, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
@@ -159,7 +159,7 @@ class Client(BaseClient):
 
     def _wrap(self, position: Position | None, scope: JobScope | None = None) -> Lock:
         assert position is not None
-        return Lock(self._core.loop, position, scope or enter_scope())
+        return create_lock(Lock, self._core.loop, position, scope)
 
     async def _wrap_async(self, call: Call[Position | None], scope: JobScope) -> Lock:
         return self._wrap(await wait_in(scope, call), scope)

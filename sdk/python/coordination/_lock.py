@@ -5,7 +5,7 @@ import sys
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import Literal
+from typing import Literal, TypeVar
 
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
@@ -15,6 +15,8 @@ from ._recipes.position import Position
 from ._tasks import settle, spawn, within
 from ._thread import Call, Loop, post, start
 from ._time import now
+
+L = TypeVar("L", bound="BaseLock")
 
 # A release waits this long for the remaining jobs, such as a cancelled task. It then continues in the background.
 _GRACE_SECONDS = 0.1
@@ -79,12 +81,17 @@ class BaseLock:
     def _enter(self) -> None:
         if self._scope.is_entered or self._scope.state != "working":
             raise RuntimeError("a lock object is one acquisition, and this one was already used; call client.lock for each `with`")
-        if self._scope.holder is not find_runner():
-            # The lock was handed over. What its first holder starts is no longer its work.
-            self._scope.state = "released"
-            self._use(JobScope())
-        self._scope.is_entered = self._position.is_scoped = True
-        enter_scope(self._scope)
+        try:
+            if self._scope.holder is not find_runner():
+                # The lock was handed over. What its first holder starts is no longer its work.
+                self._scope.state = "released"
+                self._use(JobScope())
+            self._scope.is_entered = self._position.is_scoped = True
+            enter_scope(self._scope)
+        except BaseException:
+            # `with` calls no exit after a failed entry.
+            self._begin_release()
+            raise
 
     def _own(self, work: object, runner: Literal["with_lock", "run_as_leader"]) -> None:
         self._is_lenient, self._runner, self._scope.awaits_daemons = False, runner, True
@@ -240,6 +247,15 @@ class AsyncLock(BaseLock):
     def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:
         loop = asyncio.get_running_loop()
         return signal.subscribe(lambda: post(loop, callback))
+
+
+def create_lock(kind: type[L], loop: Loop, position: Position, scope: JobScope | None) -> L:
+    """Releases the lock at a failure, because the caller then has no object to release."""
+    try:
+        return kind(loop, position, scope or enter_scope())
+    except BaseException:
+        loop.post(position.leave)
+        raise
 
 
 async def wait_in(scope: JobScope, call: Call[Position | None]) -> Position | None:

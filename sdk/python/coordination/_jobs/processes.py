@@ -30,7 +30,7 @@ def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *
     create(process, *args, **options)
     job.is_interrupted = lambda: is_marked(process) or _is_killed(process.returncode)
     job.close_pipes = lambda: _close_pipes(process)
-    _follow(job, process.pid, lambda: process.poll() is None, descendants)
+    _follow(job, getattr(process, "pid", 0), lambda: process.poll() is None, descendants)
 
 
 async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: Any) -> object:
@@ -109,7 +109,8 @@ def _follow(job: Job, process: int, is_alive: Callable[[], bool], descendants: D
             with suppress(OSError):
                 os.kill(each, signal.SIGTERM)
 
-    if job.is_own:
+    # A test's replacement starts no process.
+    if job.is_own and type(process) is int and process > 0:
         job.stop = stop
         job.begin(lambda: is_alive() or descendants.exist(process))
 

@@ -22,6 +22,10 @@ from .scope import Job, JobScope, find_running_jobs, find_scopes, is_marked, mar
 
 _POOL_FORWARDERS = ("anyio", "starlette.concurrency")
 
+# Tests replace these names with mocks, also before this import. The real classes derive directly from `object`.
+_CLASSES = [one for one in object.__subclasses__() if vars(one).get("__module__") in (subprocess.__name__, threading.__name__)]
+_THREAD, _POPEN = (next(one for one in _CLASSES if one.__name__ == name) for name in ("Thread", "Popen"))
+
 # The threads that have not yet begun to run, by their id.
 _starting: dict[int, tuple[Job, "Future[None]"]] = {}
 
@@ -34,18 +38,20 @@ def install() -> None:
     _wrap(ThreadPoolExecutor, "submit", _submit)
     _wrap(ProcessPoolExecutor, "submit", _submit)
     _wrap(Future, "add_done_callback", _add_callback)
-    _wrap(threading.Thread, "_bootstrap_inner", _run_thread, needs_scope=False)
-    _wrap(threading.Thread, "start", _start_thread)
-    _wrap(threading.Thread, "join", _join_thread)
-    _wrap(subprocess.Popen, "__init__", processes.start)
+    _wrap(_THREAD, "_bootstrap_inner", _run_thread, needs_scope=False)
+    _wrap(_THREAD, "start", _start_thread)
+    _wrap(_THREAD, "join", _join_thread)
     _wrap(BaseProcess, "start", processes.start_worker)
+    popens = [_POPEN, getattr(sys.modules.get("gevent.subprocess"), "Popen", _POPEN)]
+    for owner in popens:
+        _wrap(owner, "__init__", processes.start)
 
-    # A job that outlives one of these calls keeps its lock even after a block that has ended normally. gevent can replace Popen.
+    # A job that outlives one of these calls keeps its lock even after a block that has ended normally.
     for name in ("cancel", "result"):
         _wrap(Future, name, mark_interrupted)
-    for name in ("terminate", "kill"):
-        _wrap(subprocess.Popen, name, mark_interrupted)
-        _wrap(BaseProcess, name, mark_interrupted)
+    for owner in (*popens, BaseProcess):
+        _wrap(owner, "terminate", mark_interrupted)
+        _wrap(owner, "kill", mark_interrupted)
     if "anyio" in sys.modules:
         # FastAPI and Starlette use AnyIO's threads.
         _wrap(importlib.import_module("anyio.to_thread"), "run_sync", _submit_to_anyio)
@@ -71,7 +77,8 @@ def _wrap_loop(owner: object) -> None:
 
 def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: bool = True) -> None:
     """Replaces a function once, also in the modules that have imported it by name. Outside of a scope, it works as before."""
-    if hasattr(original := getattr(owner, name), "_coordination_wrapper"):
+    original: Any = getattr(owner, name, None)
+    if not callable(original) or hasattr(original, "_coordination_wrapper") or hasattr(original, "assert_called"):
         return
 
     @functools.wraps(original)
@@ -167,11 +174,10 @@ def _start_thread(scopes: set[JobScope], start: Callable[..., object], thread: A
         _starting[id(thread)] = job, future
     try:
         return start(thread, *args, **options)
-    except BaseException:
-        # A signal handler can also raise after the start.
-        if thread not in threading.enumerate() and (failed := _starting.pop(id(thread), None)):
+    finally:
+        # A signal handler can raise after the start, and a test's replacement can return without one.
+        if id(thread) in _starting and thread not in threading.enumerate() and (failed := _starting.pop(id(thread), None)):
             failed[0].end()
-        raise
 
 
 def _run_thread(_: object, bootstrap: Callable[[threading.Thread], None], thread: threading.Thread) -> None:
