@@ -19,7 +19,7 @@ from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
 from ._recipes.position import Position
 from ._registration import Registration
-from ._signals import has_stop_handler, is_in_handler
+from ._signals import has_stop_handler, is_in_handler, is_interruption
 from ._thread import Call
 
 T = TypeVar("T")
@@ -142,7 +142,7 @@ class Client(BaseClient):
         is_caller_done = not (has_other_tasks or is_in_hub() or is_in_handler())
 
         # As in release 0.3, a thread that ends normally releases its own locks, even if it leaves daemon threads behind.
-        is_normal = not (self._is_closed or sys.exc_info()[1] or has_stop_handler())
+        is_normal = not (self._is_closed or is_interruption(sys.exc_info()[1]) or has_stop_handler())
         self._is_closed, caller, own = True, threading.current_thread(), find_running_jobs()
         with suppress(CancelledError):
             closing = self._core.close(caller, lambda one: is_caller_done and is_idle(one, caller, own, is_normal and one.owner is caller))

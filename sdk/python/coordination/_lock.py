@@ -12,6 +12,7 @@ from ._errors import CancelledError, LockLostError, log
 from ._jobs import JobScope, enter_scope, find_running_jobs, waiting
 from ._jobs.scope import find_runner
 from ._recipes.position import Position
+from ._signals import is_interruption
 from ._tasks import settle, spawn, within
 from ._thread import Call, Loop, post, start
 from ._time import now
@@ -109,7 +110,8 @@ class BaseLock:
 
     def _begin_release(self) -> Call[None]:
         """Returns the call that waits for the release. The release itself cannot be cancelled."""
-        is_done = self._is_lenient and not self.is_lost and sys.exc_info()[1] in (None, self._earlier_error)
+        error = sys.exc_info()[1]
+        is_done = self._is_lenient and not self.is_lost and (error is self._earlier_error or not is_interruption(error))
 
         def begin() -> None:
             self._position.is_released = self._position.is_scoped = True
