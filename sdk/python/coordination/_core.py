@@ -14,6 +14,7 @@ from ._jobs import Job, background, find_running_jobs, waiting
 from ._recipes.context import Context, Settings
 from ._recipes.position import Position
 from ._recipes.registration import KeptInstance
+from ._signals import call_before_fatal_signal
 from ._tasks import Condition, spawn
 from ._thread import Call, Loop, OwnThread
 
@@ -47,6 +48,7 @@ class Core:
             self._thread.start()
         _cores.add(self)
         _hook_worker_exit(os.getpid())
+        call_before_fatal_signal(_exit_all)
 
     def close_when_idle(self) -> None:
         """Called when the client was collected without being closed. Its locks and registrations can still be in use."""
@@ -109,15 +111,18 @@ class Core:
         return Call(self.loop, begin)
 
     def exit(self) -> None:
-        """Called when the interpreter exits. Completes the releases that wait for processes, and releases the locks of a closed client."""
+        """Called when the process ends. Completes the releases that wait for processes, and releases the locks of a closed client."""
         def is_over(position: Position) -> bool:
             """The holder can be a daemon thread."""
             is_holder_done = position.owner is caller or not (position.owner and position.owner.is_alive())
-            return position.is_released or (is_closed and (is_alone or (is_holder_done and not position.is_scoped)))
+            is_ended = position.is_released or (is_closed and (is_alone or (is_holder_done and not position.is_scoped)))
+
+            # The caller's tasks never continue.
+            return is_ended and not any(job.kind == "process" or not is_alone for job in position.find_jobs())
 
         async def finish() -> None:
             await self._await_processes()
-            ended = [one for one in self._holds if one.leaving or (is_over(one) and not one.find_jobs())]
+            ended = [one for one in self._holds if one.leaving or is_over(one)]
             for position in self._holds.difference(ended) if self._is_draining else ():
                 log.warning("%s is left to expire, because its work may still run. Release it before the exit.", position.ticket.key)
             await asyncio.gather(*(position.leave() for position in ended))
@@ -164,8 +169,10 @@ class Core:
         await self._changed.until(lambda: self._is_closing and not self._waits)
         spawn(self._release_unscoped(is_work_over))
         await asyncio.sleep(0)
-        while not (self._holds and (self._is_overdue or all(one.owner is blocked and not one.leaving for one in self._holds))):
+        while not (self._holds and (self._is_overdue or (blocked and all(_needs_caller(one, blocked) for one in self._holds)))):
             await asyncio.sleep(_CHECK_SECONDS)
+        for position in () if self._is_overdue else [one for one in self._holds if not one.is_scoped]:
+            log.warning("%s stays held after the close, until you release it or the process ends.", position.ticket.key)
 
     async def _release_unscoped(self, is_work_over: Callable[[Position], bool]) -> None:
         while unscoped := [one for one in self._holds if not (one.is_scoped or one.leaving)]:
@@ -208,6 +215,11 @@ class Core:
 def is_idle(position: Position, thread: threading.Thread, own: Sequence[Job] = (), ignores_daemons: bool = False) -> bool:
     """Returns whether only this thread can still work under a lock. `own` has the jobs that it runs."""
     return all(job in own for job in position.find_jobs()) and _is_alone(thread, ignores_daemons)
+
+
+def _needs_caller(position: Position, caller: threading.Thread) -> bool:
+    """Returns whether only the caller of `close` can release a lock, so that a wait cannot succeed."""
+    return not position.leaving and (position.owner is caller or (not position.is_scoped and is_idle(position, caller)))
 
 
 def _is_alone(thread: threading.Thread, ignores_daemons: bool = False) -> bool:

@@ -1,12 +1,18 @@
 """A signal can interrupt any work, so a close that follows one does not show that the work has ended."""
 
+import functools
 import inspect
 import itertools
+import os
 import signal
 import sys
+import threading
 import traceback
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from types import FrameType
+from typing import Any
+
+from ._greenlets import is_in_hub
 
 _STOP_SIGNALS = [getattr(signal, name) for name in ("SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT") if hasattr(signal, name)]
 _LOOPS = ("asyncio.events", "gevent.hub")
@@ -31,6 +37,33 @@ def is_interruption(error: BaseException | None) -> bool:
         frame.f_globals.get("__name__") in _LOOPS and not (called and called.f_code.co_flags & inspect.CO_COROUTINE)
         for frame, called in itertools.zip_longest(frames, frames[1:]))
     return is_callback or _has_handler(frames) or (not isinstance(error.__context__, Exception) and is_interruption(error.__context__))
+
+
+def call_before_fatal_signal(on_exit: Callable[[], None]) -> None:
+    """Servers such as uvicorn end by sending themselves the signal that they have handled. That skips `atexit`."""
+    def wrap(send: Callable[..., None]) -> Callable[..., None]:
+        @functools.wraps(send)
+        def wrapper(*args: Any) -> None:
+            is_own = args[:-1] in ((), (os.getpid(),)) and threading.current_thread() is threading.main_thread()
+            try:
+                if is_own and _is_fatal(args[-1]) and not is_in_hub():
+                    on_exit()
+            finally:
+                send(*args)
+
+        # pickle finds a function by its module.
+        wrapper.__module__ = module.__name__
+        return wrapper
+
+    for module, name in ((signal, "raise_signal"), (os, "kill")):
+        if inspect.isbuiltin(original := getattr(module, name)):
+            setattr(module, name, wrap(original))
+
+
+def _is_fatal(number: int) -> bool:
+    """The first process of a container survives a signal that it does not handle."""
+    blocked = signal.pthread_sigmask(signal.SIG_BLOCK, ()) if hasattr(signal, "pthread_sigmask") else set()
+    return number in _STOP_SIGNALS and signal.getsignal(number) == signal.SIG_DFL and number not in blocked and os.getpid() != 1
 
 
 def _has_handler(frames: Iterable[FrameType]) -> bool:
