@@ -1,4 +1,5 @@
-import { setImmediate } from "node:timers";
+import { Socket } from "node:net";
+import { clearInterval, setImmediate, setInterval } from "node:timers";
 import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
@@ -6,6 +7,8 @@ import type { Acquisition } from "./acquisition.js";
 import type { Caller } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
 import { Lock } from "./lock.js";
+
+const IDLE_CHECK_MS = 50;
 
 /** The locks and waits of a client, and the rule for closing it: nothing is released while its work may still run. */
 export class Holds {
@@ -68,7 +71,15 @@ export class Holds {
     const released = this.#changed.until(() => this.#locks.size + this.#waits === 0);
     const closed = released.finally(() => process.off("beforeExit", resume).off("beforeExit", releaseAll)).then(() => context.close());
     const timely = within(context.stopTimeoutMs, released);
-    await Promise.race([empty, timely.then((isReleased) => (isReleased ? closed : this.#reportOverdue()))]);
+
+    // An idle server has no work that could release a lock. Its locks stay held, and the program can continue to its exit.
+    let idleChecks = 0;
+    const check = setInterval(() => {
+      idleChecks = [...this.#locks].every((lock) => !lock.isScoped) && this.#locks.size > 0 && isOnlyListening() ? idleChecks + 1 : 0;
+      void (idleChecks > 1 && onEmpty());
+    }, IDLE_CHECK_MS).unref();
+    const ended = timely.then((isReleased) => (isReleased ? closed : this.#reportOverdue()));
+    await Promise.race([empty, ended]).finally(() => clearInterval(check));
   }
 
   #reportOverdue(): void {
@@ -77,4 +88,11 @@ export class Holds {
       this.context.warn(`${lock.key} was not released within ${this.context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
     }
   }
+}
+
+/** Returns whether the process has no timer, connection, request or child, apart from its output. */
+function isOnlyListening(): boolean {
+  const outputs = [process.stdout, process.stderr].filter((stream) => stream instanceof Socket);
+  const others = process.getActiveResourcesInfo().filter((kind) => kind !== "TCPServerWrap");
+  return others.length <= outputs.length && others.every((kind) => kind === "PipeWrap" || kind === "TTYWrap");
 }
