@@ -122,6 +122,8 @@ class Core:
 
         async def finish() -> None:
             await self._await_processes()
+            if any(job.kind == "process" for one in self._holds for job in one.find_jobs()):
+                self.context.leases.disable_crash_proof()
             ended = [one for one in self._holds if one.leaving or is_over(one)]
             for position in self._holds.difference(ended) if self._is_draining else ():
                 log.warning("%s is left to expire, because its work may still run. Release it before the exit.", position.ticket.key)

@@ -54,6 +54,9 @@ export function settleAtExit(context: Context, locks: Lock[]): void {
   const held = locks.filter((lock) => lock.remainingMs > 0).map((lock) => ({ lock, ...lock.scope.findAtExit() }));
   const kept = process.platform === "linux" ? held.filter(({ jobs }) => jobs.length > 0) : [];
   const ended = held.filter(({ jobs, hasOthers }) => jobs.length === 0 && !hasOthers && context.closing.signal.aborted);
+  if (held.some(({ hasProcesses }) => hasProcesses)) {
+    context.leases.disableCrashProof();
+  }
 
   // In Electron or a single executable, this path would start the application again.
   if (!/^node(js)?(\.exe)?$/.test(basename(process.execPath))) {

@@ -89,11 +89,11 @@ export class Scope {
     this.#terminateDescendants();
   }
 
-  /** Returns the processes that keep the lock, and whether anything else runs that can be its work. */
-  findAtExit(): { jobs: JobTrace[]; hasOthers: boolean } {
+  /** Returns the processes that keep the lock, and whether anything else, or any process, runs that can be its work. */
+  findAtExit(): { jobs: JobTrace[]; hasOthers: boolean; hasProcesses: boolean } {
     const running = this.#findRunning([...this.#jobs].filter((job) => job.isInterrupted || (job.isReferenced && !this.#isDone)));
     const jobs = running.filter((job) => this.#isWork(job)).flatMap((job) => job.trace());
-    return { jobs, hasOthers: running.length > jobs.length };
+    return { jobs, hasOthers: running.length > jobs.length, hasProcesses: running.some((job) => job.trace().length > 0) };
   }
 
   /**

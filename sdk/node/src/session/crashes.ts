@@ -77,6 +77,14 @@ export class SessionFile {
     }
   }
 
+  discard(): void {
+    try {
+      fs.unlinkSync(this.#path);
+    } catch {
+      // The directory was removed.
+    }
+  }
+
   /** A file with leases stays locked, because their work can run until the process ends. */
   close(): void {
     if (this.#lines.size === 0) {

@@ -69,6 +69,11 @@ export class LeasePool {
     await within(2 * this.http.attemptTimeoutMs, revocation);
   }
 
+  /** Called when work outlives this process. The next process must not revoke its leases. */
+  disableCrashProof(): void {
+    this.#file?.discard();
+  }
+
   async close(): Promise<void> {
     this.#spares.splice(0).forEach(({ lease }) => void this.revoke(lease));
     await within(REVOCATIONS_MS, Promise.all(this.#revocations));

@@ -60,11 +60,14 @@ class SessionFile:
         if lease in self._lines:
             self._free_lines.append(self._lines.pop(lease))
 
+    def discard(self) -> None:
+        with suppress(OSError):
+            self._path.unlink()
+
     def close(self) -> None:
         """A file with leases stays locked, because their work can run until the process ends."""
         if not self._lines:
-            with suppress(OSError):
-                self._path.unlink()
+            self.discard()
             os.close(self._file)
 
 

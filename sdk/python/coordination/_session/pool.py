@@ -87,6 +87,11 @@ class LeasePool:
         revocation.add_done_callback(self._revocations.discard)
         return revocation
 
+    def disable_crash_proof(self) -> None:
+        """Called when work outlives this process. The next process must not revoke its leases."""
+        if self._file:
+            self._file.discard()
+
     async def close(self) -> None:
         while self._spares:
             self.revoke(self._spares.pop().lease)
