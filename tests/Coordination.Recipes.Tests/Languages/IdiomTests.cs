@@ -26,16 +26,18 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("shell"), InlineData("exit"), InlineData("handed"), InlineData("released"), InlineData("libraries"), InlineData("children")]
     [InlineData("interrupted"), InlineData("cycle"), InlineData("watcher"), InlineData("wrapped"), InlineData("installed")]
     [InlineData("daemons"), InlineData("late"), InlineData("descendants"), InlineData("callbacks"), InlineData("gevent")]
+    [InlineData("indirect"), InlineData("loops"), InlineData("mocks"), InlineData("success"), InlineData("pending")]
+    [InlineData("reraised"), InlineData("resigned"), InlineData("restart")]
     public async Task A_case_passes_in_Python(string name)
     {
-        await ClientPackages.RequireModulesAsync("anyio", "gevent");
+        await ClientPackages.RequireModulesAsync("anyio", "gevent", "uvloop");
         var run = await ClientPackages.RunAsync(ClientPackages.Python, "idioms.py", name, Endpoints);
 
         Assert.True(run.Errors.Length == 0, run.Errors);
     }
 
     [Theory, InlineData("resumed"), InlineData("resigned"), InlineData("children"), InlineData("leftovers"), InlineData("killed")]
-    [InlineData("exit")]
+    [InlineData("exit"), InlineData("idle")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 

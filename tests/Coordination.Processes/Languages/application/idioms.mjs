@@ -2,7 +2,9 @@
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
+import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { background, Client, LockBusyError, LockLostError } from "coordination-client";
@@ -54,7 +56,9 @@ await {
   },
   async unreleased() {
     const [leadership, lock] = [await client.campaign(name, "me"), await client.lock(name, { ttlMs: 3000 })];
+    const work = setInterval(() => {}, 1000);
     await new Promise((resolve) => setImmediate(() => resolve(client.close())));
+    clearInterval(work);
     ok(warnings.length === 2 && warnings.every((warning) => warning.includes("stays held")) && lock.signal.aborted);
     equal(await other.tryLock(name, { waitMs: 5000 }), null);
     ok(leadership.remainingMs > 0 && (await other.leader(name)).value === "me");
@@ -82,6 +86,14 @@ await {
     await client.close();
     equal((await other.leader(name)).value, "me");
     await leadership.release();
+  },
+  async idle() {
+    // A server that only listens has no work to wait for. The lock stays held until the exit.
+    const own = new Client({ endpoints, stopTimeoutMs: 5000, onWarning: (warning) => warnings.push(warning.message) });
+    const lock = await own.lock(name);
+    await own.close();
+    deepEqual([warnings, await other.tryLock(name)], [[], null]);
+    await lock.release();
   },
   async resumed() {
     // Only the close remains, so the event loop becomes empty. The work continues after that.
@@ -155,11 +167,13 @@ await {
     [unrelated.stdin, connection].forEach((stream) => stream.end());
   },
   async exit() {
+    const sessionDirectory = mkdtempSync(`${tmpdir()}/sessions-`);
+    const options = { endpoints, sessionDirectory, stopTimeoutMs: 0 };
     const exit = (steps) => {
       const program = `
         import { spawn } from "node:child_process";
         import { Client } from "coordination-client";
-        const [name, client] = ["${name}", new Client({ endpoints: "${endpoints}", stopTimeoutMs: 0, onWarning: () => {} })];
+        const [name, client] = ["${name}", new Client({ ...${JSON.stringify(options)}, onWarning: () => {} })];
         ${steps};
         process.exit();`;
       return promisify(execFile)(process.execPath, ["--input-type=module", "-e", program]);
@@ -170,7 +184,10 @@ await {
     // The child outlives the program and the TTL.
     const work = `async () => process.exit(void spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }))`;
     const [connection] = await Promise.all([connected(), exit(`await client.withLock(name, ${work}, { ttlMs: 2000 })`)]);
-    equal(await other.tryLock(name, { waitMs: 2700 }), null);
+    const restarted = new Client(options);
+    equal(await restarted.tryLock(name, { waitMs: 2700 }), null);
+    await restarted.close();
+    rmSync(sessionDirectory, { recursive: true, force: true });
     connection.end();
     await (await other.tryLock(name, { waitMs: 10_000 })).release();
   },

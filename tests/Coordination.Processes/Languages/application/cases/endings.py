@@ -1,0 +1,126 @@
+"""Ends of a program that skip its exit handlers, or that leave processes behind."""
+
+import asyncio
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import suppress
+
+from coordination import AsyncClient, Client
+
+from .closing import start
+from .common import assert_released, client, endpoints, name, other
+
+
+def case_success():
+    def handle(*_):
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        sys.exit()
+
+    def exit_in_handler():
+        signal.signal(signal.SIGTERM, handle)
+        signal.raise_signal(signal.SIGTERM)
+
+    def exit_after_interrupt():
+        try:
+            raise KeyboardInterrupt
+        except KeyboardInterrupt:
+            sys.exit()
+
+    async def exit_in_loop():
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, sys.exit)
+        signal.raise_signal(signal.SIGTERM)
+        await asyncio.Future()
+
+    for end in (sys.exit, lambda: sys.exit(1), exit_in_handler, exit_after_interrupt, lambda: asyncio.run(exit_in_loop())):
+        with suppress(SystemExit), client.lock(name):
+            server = subprocess.Popen("cat", stdin=subprocess.PIPE)
+            end()
+        if lock := other.try_lock(name, wait=5 if end is sys.exit else 0.05):
+            lock.release()
+        server.communicate()
+        assert bool(lock) == (end is sys.exit), end
+        assert_released()
+
+
+async def case_pending():
+    """`close` waits for a release that has begun."""
+    async def work(_):
+        started.set()
+        await asyncio.to_thread(time.sleep, 0.5)
+
+    started = asyncio.Event()
+    async with AsyncClient(endpoints) as own:
+        leading = asyncio.create_task(own.run_as_leader(name, work))
+        await started.wait()
+    assert other.leader(name) is None
+    await leading
+
+
+def case_reraised():
+    """uvicorn ends with the signal that it has handled."""
+    program = """
+import asyncio, os, signal, sys, coordination
+async def main():
+    client = coordination.AsyncClient(sys.argv[2], stop_timeout=0)
+    await client.with_lock(sys.argv[1], lambda _: asyncio.create_subprocess_shell("exec cat"))
+    await client.close()
+    print(flush=True)
+    signal.raise_signal(signal.SIGTERM)
+asyncio.run(main())
+"""
+    with start(program) as process:
+        assert not other.try_lock(name, wait=0.2) and process.poll() is None
+        process.stdin.close()
+        assert process.wait(20) == -signal.SIGTERM
+    other.try_lock(name).release()
+
+    # The work continues after a blocked signal.
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGHUP])
+    with client.lock(name) as lock:
+        client.close()
+        signal.raise_signal(signal.SIGHUP)
+        assert lock.remaining > 0
+
+
+def case_resigned():
+    """Programs for release 0.3 resign by closing the client at SIGTERM."""
+    program = """
+import os, signal, sys, threading, coordination
+def lead():
+    leadership = client.campaign(sys.argv[1], "me")
+    print(flush=True)
+    leadership.wait_lost()
+def stop(number, _):
+    client.close()
+    signal.signal(number, signal.SIG_DFL)
+    os.kill(os.getpid(), number)
+client = coordination.Client(sys.argv[2], stop_timeout=60)
+signal.signal(signal.SIGTERM, stop)
+threading.Thread(target=lead, daemon=True).start()
+while True:
+    threading.Event().wait(0.05)
+"""
+    with start(program) as process:
+        process.terminate()
+        try:
+            assert process.wait(10) == -signal.SIGTERM and other.leader(name) is None
+        finally:
+            process.kill()
+
+
+def case_restart():
+    """An exit proves no crash while a child still works."""
+    with tempfile.TemporaryDirectory() as directory:
+        program = f"""
+import subprocess, sys, coordination
+coordination.Client(sys.argv[2], session_directory={directory!r}).lock(sys.argv[1])
+subprocess.Popen("echo; exec cat", shell=True)
+"""
+        with start(program) as process, Client(endpoints, session_directory=directory) as restarted:
+            os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+            assert not restarted.try_lock(name)
