@@ -32,6 +32,8 @@ export class Context {
   readonly ttlMs: number;
   readonly stopTimeoutMs: number;
   readonly warn: Warn;
+  /** Warns before the process can end. `process.emitWarning` needs another tick. */
+  readonly warnNow: (message: string) => void;
   readonly closing = createController();
   #keepAlive: NodeJS.Timeout | undefined;
   #retained = 0;
@@ -42,6 +44,9 @@ export class Context {
     this.stopTimeoutMs = checkMs("stopTimeoutMs", options.stopTimeoutMs ?? 10_000);
     const { onWarning = ({ message }) => process.emitWarning(message, "CoordinationWarning") } = options;
     this.warn = (message, cause) => onWarning(new CoordinationError(cause ? `${message}: ${describe(cause)}` : message, { cause }));
+    this.warnNow = options.onWarning
+      ? this.warn
+      : (message) => void process.emit("warning", Object.assign(new Error(message), { name: "CoordinationWarning" }));
     this.store = new Store(this.http);
     this.watcher = new Watcher(this.http);
     this.session = new Session(this.http);

@@ -37,7 +37,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     }
 
     [Theory, InlineData("resumed"), InlineData("resigned"), InlineData("children"), InlineData("leftovers"), InlineData("killed")]
-    [InlineData("exit"), InlineData("idle")]
+    [InlineData("exit"), InlineData("idle"), InlineData("executables")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 

@@ -21,16 +21,24 @@ export class Caller {
       .slice(0, combinator < 0 ? undefined : combinator)
       .filter((site) => !/^node:|node_modules/.test(site.getFileName() ?? "node:"))
       .map((site) => `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`);
-    if (!isListening) {
-      // `once` removes its listener before the program continues.
-      isListening = true;
-      process.on("removeListener", (event: unknown) => (hasHandledSignal ||= SIGNALS.includes(event as string)));
-    }
+    watchSignalHandlers();
   }
 
   /** Returns whether this call ends the code that made an earlier one. A signal can also wake that code while its work still runs. */
   ends(earlier: Caller): boolean {
-    const handlesSignals = hasHandledSignal || SIGNALS.some((signal) => process.listenerCount(signal) > 0);
-    return !handlesSignals && this.#functions.some((one) => earlier.#functions.includes(one));
+    return !handlesSignals() && this.#functions.some((one) => earlier.#functions.includes(one));
+  }
+}
+
+/** Returns whether the program has, or had, a handler for a signal that stops it. */
+export function handlesSignals(): boolean {
+  return hasHandledSignal || SIGNALS.some((signal) => process.listenerCount(signal) > 0);
+}
+
+/** `once` removes its listener before the program continues. */
+export function watchSignalHandlers(): void {
+  if (!isListening) {
+    isListening = true;
+    process.on("removeListener", (event: unknown) => (hasHandledSignal ||= SIGNALS.includes(event as string)));
   }
 }

@@ -1,6 +1,7 @@
 // After `process.exit`, no promise continues, but child processes do. Node cannot send a request then, so a small process does that.
 import { spawn, spawnSync } from "node:child_process";
-import { basename } from "node:path";
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
 import { serialize } from "node:v8";
 import type { Context } from "../context.js";
 import type { Lock } from "./lock.js";
@@ -52,15 +53,10 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
 /** Keeps the locks whose child processes still run, and releases the others if the client is closed. The remaining ones expire. */
 export function settleAtExit(context: Context, locks: Lock[]): void {
   const held = locks.filter((lock) => lock.remainingMs > 0).map((lock) => ({ lock, ...lock.scope.findAtExit() }));
-  const kept = process.platform === "linux" ? held.filter(({ jobs }) => jobs.length > 0) : [];
+  const kept = held.filter(({ jobs }) => jobs.length > 0);
   const ended = held.filter(({ jobs, hasOthers }) => jobs.length === 0 && !hasOthers && context.closing.signal.aborted);
   if (held.some(({ hasProcesses }) => hasProcesses)) {
     context.leases.disableCrashProof();
-  }
-
-  // In Electron or a single executable, this path would start the application again.
-  if (!/^node(js)?(\.exe)?$/.test(basename(process.execPath))) {
-    return;
   }
 
   const { http } = context;
@@ -70,17 +66,42 @@ export function settleAtExit(context: Context, locks: Lock[]): void {
     leases: all.map(({ lock: { position: { lease } }, jobs, hasOthers }) => ({ id: lease.id, ttlMs: lease.ttlMs, jobs, hasOthers })),
   });
   const options = { env: { ...process.env, NODE_OPTIONS: "" }, windowsHide: true };
-  try {
-    if (kept.length > 0) {
-      const start = () => spawn(process.execPath, ["-e", PROGRAM], { ...options, detached: true, stdio: ["pipe", "ignore", "ignore"] });
-      background(start).stdin.write(describe(kept));
-    }
+  const start = () => spawn(process.execPath, ["-e", PROGRAM], { ...options, detached: true, stdio: ["pipe", "ignore", "ignore"] });
+  const keep = () => {
+    const helper = process.platform === "linux" ? background(start) : undefined;
+    helper?.stdin.write(describe(kept));
+    return helper?.pid !== undefined;
+  };
 
-    // It waits, because the end of a container's main process also ends its other processes.
-    if (ended.length > 0) {
-      spawnSync(process.execPath, ["-e", PROGRAM], { ...options, input: describe(ended), timeout: Math.ceil(2 * http.attemptTimeoutMs) });
-    }
+  // It waits, because the end of a container's main process also ends its other processes.
+  const timeout = Math.ceil(2 * http.attemptTimeoutMs);
+  const release = () => spawnSync(process.execPath, ["-e", PROGRAM], { ...options, input: describe(ended), timeout }).status === 0;
+  const failures = [
+    ...(kept.length === 0 || tryRun(keep) ? [] : kept.map(({ lock }) => `${lock.key} is left to expire while its child process works`)),
+    ...(ended.length === 0 || tryRun(release) ? [] : ended.map(({ lock }) => `${lock.key} is left to expire`)),
+  ];
+  failures.forEach((failure) => context.warnNow(`${failure}, because coordination-exit could not run; release it before process.exit`));
+}
+
+function tryRun(helper: () => boolean): boolean {
+  try {
+    return isPlainNode() && helper();
   } catch {
-    // The process may not start others, as with Node's permission model. The leases expire.
+    // The process may not start others, as with Node's permission model.
+    return false;
+  }
+}
+
+/** Returns whether `process.execPath` runs a script from its arguments. Other executables could start the application again. */
+function isPlainNode(): boolean {
+  if (["electron", "nw", "bun", "deno"].some((name) => name in process.versions) || "pkg" in process || "__nexe" in process) {
+    return false;
+  }
+
+  try {
+    return !(createRequire(process.execPath)("node:sea") as { isSea(): boolean }).isSea();
+  } catch {
+    // Node before 20.12 lacks that module. A single executable has its own name in the place of the script.
+    return ![process.execPath, process.argv0, resolve(process.argv0)].includes(process.argv[1] ?? "");
   }
 }

@@ -4,7 +4,7 @@ import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
-import type { Caller } from "./caller.js";
+import { type Caller, handlesSignals, watchSignalHandlers } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
 import { Lock } from "./lock.js";
 
@@ -22,6 +22,7 @@ export class Holds {
   async acquire(acquisition: Acquisition, signal: AbortSignal | undefined): Promise<Lock | null> {
     const [closing, letExit] = [this.context.closing.signal, this.context.retain()];
     this.#waits++;
+    watchSignalHandlers();
     try {
       const position = await (signal ? withAny([signal, closing], (any) => acquisition.run(any)) : acquisition.run(closing));
       if (!position || closing.aborted) {
@@ -79,13 +80,18 @@ export class Holds {
       void (idleChecks > 1 && onEmpty());
     }, IDLE_CHECK_MS).unref();
     const ended = timely.then((isReleased) => (isReleased ? closed : this.#reportOverdue()));
-    await Promise.race([empty, ended]).finally(() => clearInterval(check));
+    const isEarly = await Promise.race([empty.then(() => true), ended]).finally(() => clearInterval(check));
+
+    // A handler can end the process by raising its signal again. No code of the client runs then.
+    for (const lock of isEarly && handlesSignals() ? this.#locks : []) {
+      context.warnNow(`${lock.key} stays held after the close, and expires if a signal ends the process; release it before the close`);
+    }
   }
 
   #reportOverdue(): void {
     const outcome = "it stays held until its work releases it, or the process ends";
     for (const lock of this.#locks) {
-      this.context.warn(`${lock.key} was not released within ${this.context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
+      this.context.warnNow(`${lock.key} was not released within ${this.context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
     }
   }
 }

@@ -1,8 +1,8 @@
 // The ways in which Node programs use the client. The arguments are the name of a case and the endpoints.
-import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
@@ -190,6 +190,28 @@ await {
     rmSync(sessionDirectory, { recursive: true, force: true });
     connection.end();
     await (await other.tryLock(name, { waitMs: 10_000 })).release();
+  },
+  async executables() {
+    const folder = mkdtempSync(`${tmpdir()}/node-`);
+    symlinkSync(process.execPath, `${folder}/node-20`);
+    const run = async (lock, before, after = "process.exit()") => {
+      const program = `
+        import { Client } from "coordination-client";
+        const client = new Client({ endpoints: "${endpoints}" });
+        ${before};
+        await client.lock("${name}-${lock}");
+        await client.close();
+        ${after};`;
+      return (await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program]).catch((failure) => failure)).stderr;
+    };
+    equal(await run("versioned", `process.execPath = "${folder}/node-20"`), "");
+    await (await other.tryLock(`${name}-versioned`)).release();
+    rmSync(folder, { recursive: true });
+
+    // Each lock that is left to expire has a warning.
+    match(await run("packaged", "process.pkg = {}"), /packaged.* is left to expire/);
+    match(await run("missing", `process.execPath = "${folder}/node"`), /missing.* is left to expire/);
+    match(await run("raised", "process.once('SIGINT', () => {})", "process.kill(process.pid, 'SIGKILL')"), /raised.* stays held/);
   },
   async leftovers() {
     let started, finish;
