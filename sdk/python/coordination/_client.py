@@ -14,7 +14,7 @@ from ._errors import CancelledError, LockBusyError
 from ._greenlets import is_in_hub
 from ._jobs import JobScope, enter_scope, find_running_jobs
 from ._lock import Lock, create_lock, is_on_event_loop, wait_in
-from ._pending import Pending
+from ._pending import Pending, mark_async
 from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
 from ._recipes.position import Position
@@ -49,6 +49,7 @@ class Client(BaseClient):
         """
         return self._wrap(self._lock(name, ttl, lock_delay).wait(cancel))
 
+    @mark_async
     def lock_async(self, name: str, *, ttl: float | None = None) -> Pending[Lock]:
         """Like `lock`, for asyncio. `AsyncClient` has all methods in this form."""
         return Pending(self._wrap_async(self._lock(name, ttl, 0), enter_scope()))
@@ -94,6 +95,7 @@ class Client(BaseClient):
         """
         return self._wrap(self._campaign(name, value, ttl, priority).wait(cancel))
 
+    @mark_async
     def campaign_async(self, name: str, value: str, *, ttl: float | None = None) -> Pending[Lock]:
         """Like `campaign`, for asyncio."""
         return Pending(self._wrap_async(self._campaign(name, value, ttl, 0), enter_scope()))

@@ -1,8 +1,11 @@
-from collections.abc import Coroutine, Generator
+import asyncio.coroutines
+import inspect
+from collections.abc import Callable, Coroutine, Generator
 from contextlib import AbstractAsyncContextManager, AsyncExitStack
 from typing import Any, TypeVar
 
 T = TypeVar("T", bound=AbstractAsyncContextManager[Any] | None)
+F = TypeVar("F", bound=Callable[..., Any])
 
 
 class Pending(Coroutine[Any, Any, T]):
@@ -33,3 +36,12 @@ class Pending(Coroutine[Any, Any, T]):
 
     async def __aexit__(self, *failure: Any) -> None:
         await self._scope.__aexit__(*failure)
+
+
+def mark_async(method: F) -> F:
+    """Makes mocks and decorators treat a method as `async def`. A real one could not enter its scope in the caller's task."""
+    if mark := getattr(inspect, "markcoroutinefunction", None):
+        mark(method)
+    else:
+        setattr(method, "_is_coroutine", getattr(asyncio.coroutines, "_is_coroutine"))
+    return method

@@ -102,3 +102,13 @@ def case_mocks():
         with mock.patch("coordination._jobs.starts.install", side_effect=failures), raises(KeyError, "^"), client.lock(name):
             pass
         assert_released()
+
+
+async def case_autospec():
+    """These are all the methods that were coroutine functions in release 0.3."""
+    for fake in (mock.create_autospec(Client, instance=True), mock.create_autospec(Client)(endpoints), mock.Mock(spec=Client)):
+        await fake.lock_async(name)
+        await fake.campaign_async(name, "me")
+    with mock.patch.object(client, "lock_async"), mock.patch.object(Client, "campaign_async", autospec=True):
+        await client.lock_async(name)
+        await client.campaign_async(name, "me")
