@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 
 from ._errors import CancelledError, log
 from ._jobs import Job, background, find_running_jobs, waiting
+from ._jobs.processes import has_workers
 from ._recipes.context import Context, Settings
 from ._recipes.position import Position
 from ._recipes.registration import KeptInstance
@@ -227,7 +228,7 @@ def _needs_caller(position: Position, caller: threading.Thread) -> bool:
 def _is_alone(thread: threading.Thread, ignores_daemons: bool = False) -> bool:
     """Returns whether the application has no other thread, and no worker process."""
     others = (one for one in threading.enumerate() if one is not thread and not isinstance(one, OwnThread))
-    return all(ignores_daemons and one.daemon for one in others) and not multiprocessing.active_children()
+    return all(ignores_daemons and one.daemon for one in others) and not has_workers()
 
 
 def _abandon_all() -> None:

@@ -1,18 +1,21 @@
-"""Follows child processes and their descendants."""
+"""Follows child processes and their descendants. It never consumes an exit status, which belongs to the application."""
 
 import asyncio
 import glob
 import multiprocessing.connection
+import multiprocessing.process
 import os
 import signal
+import sys
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 from .descendants import Descendants
-from .scope import Job, JobScope, background, is_marked
+from .scope import Job, JobScope, background, get_mark, is_marked
 
 # The position of `env` among the arguments of Popen.
 _ENVIRONMENT = 10
@@ -28,9 +31,22 @@ def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *
     elif job.is_own:
         options["env"] = descendants.mark(options.get("env"))
     create(process, *args, **options)
-    job.is_interrupted = lambda: is_marked(process) or _is_killed(process.returncode)
-    job.close_pipes = lambda: _close_pipes(process)
-    _follow(job, getattr(process, "pid", 0), lambda: process.poll() is None, descendants)
+
+    # The finalizer of Popen reaps an ended child, so the job must not delay it with a reference to the object.
+    fields, mark, child = vars(process), get_mark(process), getattr(process, "pid", 0)
+    peek = process.poll if sys.platform == "win32" else lambda: _peek(child)
+    seen: int | None = None
+
+    def find_code() -> int | None:
+        """It keeps the first result, because the id of a reaped process can be reused."""
+        nonlocal seen
+        if seen is None and fields.get("returncode") is None:
+            seen = peek()
+        return fields.get("returncode") if seen is None else fields.get("returncode") or seen
+
+    job.is_interrupted = lambda: bool(mark) or _is_killed(find_code())
+    job.close_pipes = lambda: _close_pipes(SimpleNamespace(**fields))
+    _follow(job, child, lambda: find_code() is None, descendants)
 
 
 async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: Any) -> object:
@@ -47,12 +63,6 @@ async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *arg
 
 
 def start_worker(scopes: set[JobScope], create: Callable[..., None], process: Any) -> None:
-    def is_alive() -> bool:
-        """`is_alive` would take the exit code from a concurrent `join`."""
-        with suppress(ValueError, OSError):
-            return not multiprocessing.connection.wait([process.sentinel], 0)
-        return False
-
     job, descendants = Job("process", scopes, can_be_worker=True), Descendants()
     token = _forking.set(descendants.marker if job.is_own else None)
     try:
@@ -60,7 +70,18 @@ def start_worker(scopes: set[JobScope], create: Callable[..., None], process: An
     finally:
         _forking.reset(token)
     job.is_interrupted = lambda: is_marked(process)
-    _follow(job, process.pid, is_alive, descendants)
+    _follow(job, process.pid, lambda: _is_worker_alive(process), descendants)
+
+
+def has_workers() -> bool:
+    """`multiprocessing.active_children` would reap the ended ones."""
+    return any(map(_is_worker_alive, getattr(multiprocessing.process, "_children").copy()))
+
+
+def _is_worker_alive(process: Any) -> bool:
+    with suppress(ValueError, OSError):
+        return not multiprocessing.connection.wait([process.sentinel], 0) or (hasattr(os, "waitid") and _peek(process.pid) is None)
+    return False
 
 
 def _mark_fork() -> None:
@@ -69,12 +90,20 @@ def _mark_fork() -> None:
 
 
 def _is_running(child: int, loop: asyncio.AbstractEventLoop) -> bool:
-    """A blocked or closed loop does not notice the end of its child. This leaves the exit code for the loop."""
-    if not hasattr(os, "waitid"):
-        return not loop.is_closed()
-    with suppress(ChildProcessError):
-        return not os.waitid(os.P_PID, child, os.WEXITED | os.WNOHANG | os.WNOWAIT)
-    return False
+    """A blocked or closed loop does not notice the end of its child."""
+    return not loop.is_closed() if sys.platform == "win32" else _peek(child) is None
+
+
+def _peek(child: int) -> int | None:
+    """Returns None while a child runs, and then its return code. That is 0 if it is unknown."""
+    with suppress(ChildProcessError, ProcessLookupError):
+        if not hasattr(os, "waitid"):
+            # macOS before Python 3.13. The call fails for a process that has ended.
+            os.getpgid(child)
+            return None
+        status = os.waitid(os.P_PID, child, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+        return (status.si_status if status.si_code == os.CLD_EXITED else -status.si_status) if status else None
+    return 0
 
 
 def _is_killed(return_code: int | None) -> bool:

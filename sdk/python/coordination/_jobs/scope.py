@@ -1,10 +1,10 @@
 import asyncio
 import threading
+import weakref
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import Context, ContextVar
 from typing import Literal, TypeVar
-from weakref import WeakValueDictionary
 
 from .callers import find_caller, is_application
 
@@ -13,8 +13,8 @@ T = TypeVar("T")
 # Keeps the cost of an acquisition constant for a thread with many locks.
 _NESTING_MAX = 100
 
-# The futures, threads and processes that `mark` has marked, by their id.
-_interrupted: WeakValueDictionary[int, object] = WeakValueDictionary()
+# The marks of futures, threads and processes, by their id. A mark is a set that is not empty.
+_marks: dict[int, set[bool]] = {}
 
 # The scopes that the caller has entered. `background` puts None here, which also hides the scopes of the caller's job.
 _scopes: ContextVar[tuple["JobScope | None", ...]] = ContextVar("coordination_scopes", default=())
@@ -185,11 +185,18 @@ def mark_interrupted(_: object, call: Callable[..., T], handle: object, /, *args
 
 
 def mark(handle: object) -> None:
-    _interrupted[id(handle)] = handle
+    get_mark(handle).add(True)
+
+
+def get_mark(handle: object) -> set[bool]:
+    """The result can outlive the handle."""
+    if (key := id(handle)) not in _marks:
+        weakref.finalize(handle, lambda: _marks.pop(key, None)).atexit = False
+    return _marks.setdefault(key, set())
 
 
 def is_marked(handle: object) -> bool:
-    return id(handle) in _interrupted
+    return bool(_marks.get(id(handle)))
 
 
 def find_runner() -> object:

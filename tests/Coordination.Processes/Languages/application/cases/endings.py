@@ -1,6 +1,8 @@
 """Ends of a program that skip its exit handlers, or that leave processes behind."""
 
 import asyncio
+import gc
+import multiprocessing
 import os
 import signal
 import subprocess
@@ -124,3 +126,32 @@ subprocess.Popen("echo; exec cat", shell=True)
         with start(program) as process, Client(endpoints, session_directory=directory) as restarted:
             os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
             assert not restarted.try_lock(name)
+
+
+def case_status():
+    """The exit status of a child stays available to the application, also if that drops the Popen object."""
+    def end(child):
+        os.waitid(os.P_PID, child, os.WEXITED | os.WNOWAIT)
+        return child
+
+    def assert_status(child):
+        gc.collect()
+        assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == 3
+
+    def work(_):
+        reader, writer = os.pipe()
+        child = subprocess.Popen("read line; exit 3", shell=True, stdin=reader).pid
+        os.close(writer)
+        return end(child)
+
+    assert_status(client.with_lock(name, work))
+    with client.lock(name):
+        end((kept := subprocess.Popen("exit 3", shell=True)).pid)
+        subprocess.run("true")
+    assert_status(kept.pid)
+
+    (worker := multiprocessing.get_context("fork").Process(target=os._exit, args=(3,))).start()
+    end(worker.pid)
+    with Client(endpoints) as own:
+        own.lock(name)
+    assert_status(worker.pid)
