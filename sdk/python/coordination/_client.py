@@ -147,7 +147,8 @@ class Client(BaseClient):
         is_normal = not (self._is_closed or is_interruption(sys.exc_info()[1]) or has_stop_handler())
         self._is_closed, caller, own = True, threading.current_thread(), find_running_jobs()
         with suppress(CancelledError):
-            closing = self._core.close(caller, lambda one: is_caller_done and is_idle(one, caller, own, is_normal and one.owner is caller))
+            closing = self._core.close(
+                caller, lambda one: is_caller_done and is_idle(one, caller, own, "pools" if is_normal and one.owner is caller else "all"))
             if is_in_hub():
                 closing.begin()
             else:

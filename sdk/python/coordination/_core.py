@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 from ._errors import CancelledError, log
 from ._jobs import Job, background, find_running_jobs, waiting
 from ._jobs.processes import has_workers
+from ._jobs.stacks import Daemons, may_work
 from ._recipes.context import Context, Settings
 from ._recipes.position import Position
 from ._recipes.registration import KeptInstance
@@ -131,7 +132,8 @@ class Core:
             await asyncio.gather(*(position.leave() for position in ended))
 
         caller = threading.current_thread()
-        is_closed, is_alone = self._is_draining and _is_alone(caller, ignores_daemons=True), _is_alone(caller)
+        packages = {package for position in self._holds.copy() for package in position.packages}
+        is_closed, is_alone = self._is_draining and _is_alone(caller, packages, "pools"), _is_alone(caller, packages, "all")
         for job in (job for position in self._find_awaited() for job in position.find_jobs()):
             job.close_pipes()
         with suppress(CancelledError):
@@ -215,20 +217,20 @@ class Core:
             log.warning("%s was not released within %s s after the close; it stays held until %s.", position.ticket.key, timeout, outcome)
 
 
-def is_idle(position: Position, thread: threading.Thread, own: Sequence[Job] = (), ignores_daemons: bool = False) -> bool:
+def is_idle(position: Position, thread: threading.Thread, own: Sequence[Job] = (), daemons: Daemons = "all") -> bool:
     """Returns whether only this thread can still work under a lock. `own` has the jobs that it runs."""
-    return all(job in own for job in position.find_jobs()) and _is_alone(thread, ignores_daemons)
+    return all(job in own for job in position.find_jobs()) and _is_alone(thread, position.packages, daemons)
 
 
 def _needs_caller(position: Position, caller: threading.Thread) -> bool:
     """Returns whether only the caller of `close` can release a lock, so that a wait cannot succeed."""
-    return not position.leaving and (position.owner is caller or (not position.is_scoped and is_idle(position, caller)))
+    return not position.leaving and (position.owner is caller or (not position.is_scoped and is_idle(position, caller, (), "application")))
 
 
-def _is_alone(thread: threading.Thread, ignores_daemons: bool = False) -> bool:
-    """Returns whether the application has no other thread, and no worker process."""
+def _is_alone(thread: threading.Thread, packages: set[str], daemons: Daemons) -> bool:
+    """Returns whether the application has no other thread that may work, and no worker process."""
     others = (one for one in threading.enumerate() if one is not thread and not isinstance(one, OwnThread))
-    return all(ignores_daemons and one.daemon for one in others) and not has_workers()
+    return not any(may_work(one, packages, daemons) for one in others) and not has_workers()
 
 
 def _abandon_all() -> None:

@@ -77,7 +77,7 @@ class BaseLock:
 
     def _use(self, scope: JobScope) -> None:
         self._scope, scope.state, scope.queue, self._position.find_jobs = scope, "working", self._position.queue, scope.find_jobs
-        scope.awaits_daemons = not self._is_lenient
+        scope.awaits_daemons, self._position.packages = not self._is_lenient, scope.packages
 
     def _enter(self) -> None:
         if self._scope.is_entered or self._scope.state != "working":

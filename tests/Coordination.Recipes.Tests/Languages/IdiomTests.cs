@@ -28,7 +28,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("daemons"), InlineData("late"), InlineData("descendants"), InlineData("callbacks"), InlineData("gevent")]
     [InlineData("indirect"), InlineData("loops"), InlineData("mocks"), InlineData("success"), InlineData("pending")]
     [InlineData("reraised"), InlineData("resigned"), InlineData("restart")]
-    [InlineData("status"), InlineData("autospec")]
+    [InlineData("status"), InlineData("autospec"), InlineData("scheduled"), InlineData("workers"), InlineData("idle")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio", "gevent", "uvloop");

@@ -16,7 +16,10 @@ _INSTALLED = re.compile(r"\b(site|dist)-packages[/\\]")
 
 # These modules keep idle threads and processes until their shutdown.
 _POOLS = {"concurrent.futures.thread", "concurrent.futures.process", "multiprocessing.pool", "multiprocessing.queues",
-          "multiprocessing.managers", "logging.handlers"}
+          "multiprocessing.managers", "logging.handlers", "anyio._backends._asyncio"}
+
+#: The caller of a pool's own worker. Each job of the worker belongs to the code that has submitted it.
+POOL = "<pool>"
 
 
 def find_caller(*forwarders: str, finds_pools: bool = False) -> tuple[str, str] | None:
@@ -25,21 +28,21 @@ def find_caller(*forwarders: str, finds_pools: bool = False) -> tuple[str, str] 
     The standard library only acts for its caller. The result is None if the current job, task or callback has no other code.
 
     :param forwarders: Other modules that only act for their caller.
-    :param finds_pools: Whether a pool of the standard library is a caller too, as it is for its own workers.
+    :param finds_pools: Whether the result can be `POOL`.
     """
     frame: FrameType | None = sys._getframe()
     skipped, callees = tuple(f"{module}." for module in (_PACKAGE, "wrapt", *forwarders)), set[CodeType]()
     loop = asyncio._get_running_loop()
     task = asyncio.current_task() if loop else None
     while frame:
-        module, path = getattr(frame.f_globals.get("__spec__"), "name", str(frame.f_globals.get("__name__"))), frame.f_code.co_filename
+        module, path = _get_module(frame.f_globals), frame.f_code.co_filename
         package, is_installed = module.partition(".")[0], bool(_INSTALLED.search(path))
 
         # The frames below a job or an event loop have not asked for the start. uvloop has no frames of its own.
         if (module, frame.f_code.co_name) == (f"{__package__}.scope", "run") or (loop and module in ("asyncio.events", "asyncio.runners")):
             return None
         if finds_pools and module in _POOLS:
-            return package, f"{path}:{frame.f_lineno}"
+            return POOL, f"{path}:{frame.f_lineno}"
         if not (package in sys.stdlib_module_names or f"{module}.".startswith(skipped) or (is_installed and _is_wrapper(frame, callees))):
             return package if is_installed else "", f"{path}:{frame.f_lineno}"
         callees.add(frame.f_code)
@@ -49,10 +52,23 @@ def find_caller(*forwarders: str, finds_pools: bool = False) -> tuple[str, str] 
 
 def is_application(package: str, known: set[str]) -> bool:
     """The application consists of the known packages, the main program, and what was installed together with one of them."""
-    if package in sys.stdlib_module_names:
-        # It is one of the pools.
-        return False
     return package in known or not _find_distribution(package).isdisjoint({*known, _find_program()})
+
+
+def is_application_code(code: CodeType, variables: dict[str, Any], known: set[str]) -> bool:
+    """:param variables: The code's globals. They identify the module of generated code."""
+    package = _get_module(variables).partition(".")[0]
+    if package in sys.stdlib_module_names or package == _PACKAGE:
+        return False
+    return not _INSTALLED.search(f"{code.co_filename} {variables.get('__file__')}") or is_application(package, known)
+
+
+def is_pool_code(frame: FrameType) -> bool:
+    return _get_module(frame.f_globals) in _POOLS
+
+
+def _get_module(variables: dict[str, Any]) -> str:
+    return str(getattr(variables.get("__spec__"), "name", variables.get("__name__")))
 
 
 def _is_wrapper(frame: FrameType, callees: set[CodeType]) -> bool:

@@ -64,7 +64,7 @@ class JobScope:
             if self not in job.scopes or not job.is_running():
                 job.leave(self)
         jobs = (job for job in self.jobs.copy() if self.awaits_daemons or not job.is_daemon())
-        return [job for job in jobs if not self.is_done or job.is_interrupted()]
+        return [job for job in jobs if (not self.is_done or job.is_interrupted()) and (job.is_own or job.is_work(self.packages))]
 
     @contextmanager
     def releasing(self) -> Iterator[None]:
@@ -94,8 +94,10 @@ class Job:
         """:param forwarders: The libraries that start it for their caller."""
         package, place = self.origin = _find_origin(*forwarders, finds_pools=can_be_worker)
         self.kind, self.name, self.scopes, self.starter = kind, f"a {kind} from {place}", scopes, id(find_runner())
-        #: Libraries start endless tasks and threads on first use, which are not a lock's work.
+        #: Whether the application starts it.
         self.is_own = any(is_application(package, scope.packages) for scope in scopes)
+        #: Libraries start endless tasks and threads on first use. These are work only while they run the code of these packages.
+        self.is_work: Callable[[set[str]], bool] = lambda _: True
         #: Whether it may be meant for only one of several locks, which no `with` has entered.
         self.is_shared = sum(not scope.is_entered for scope in scopes) > 1
         #: Whether the application has tried to end it, or an exception has ended the wait for its result.

@@ -18,7 +18,9 @@ from weakref import WeakKeyDictionary
 
 from .._thread import Loop, post
 from . import processes
+from .callers import POOL
 from .scope import Job, JobScope, find_running_jobs, find_scopes, is_marked, mark, mark_interrupted
+from .stacks import coroutine_runs_application, thread_runs_application
 
 _POOL_FORWARDERS = ("anyio", "starlette.concurrency")
 
@@ -95,16 +97,13 @@ def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: b
 
 
 def _start_task(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: object) -> object:
-    """A library's task keeps no lock, but passes its scopes on."""
     if any(job.coroutine is one for job in find_running_jobs() for one in args if job.coroutine):
         return create(*args, **options)
     job = Job("task", scopes)
     if getattr(create, "__name__", "") == "run_coroutine_threadsafe":
         job.coroutine = options.get("coro") or args[0]
     task = job.create_task(create, *args, **options)
-    if not job.is_own:
-        task.add_done_callback(job.end)
-    elif isinstance(task, Future):
+    if isinstance(task, Future):
         # It is the result of run_coroutine_threadsafe.
         _follow_task(job, task, options.get("loop") or args[1])
         _followed[task] = job.awaited
@@ -128,7 +127,11 @@ def _follow_task(job: Job, task: Any, loop: Any) -> None:
         is_ending = True
         post(loop, job.end)
 
-    job.stop = lambda: post(loop, task.cancel)
+    coroutine = job.coroutine if isinstance(task, Future) else task.get_coro()
+    job.is_work = lambda packages: not task.done() and coroutine_runs_application(coroutine, loop, packages)
+
+    # A library's task can also serve other code.
+    job.stop = lambda: job.is_own and post(loop, task.cancel)
     job.is_interrupted = lambda: bool(getattr(task, "cancelling", bool)())
     job.is_over_for_caller = lambda: task.done() and (isinstance(task, Future) or asyncio._get_running_loop() is loop)
     job.begin(is_running)
@@ -168,7 +171,8 @@ async def _submit_to_anyio(scopes: set[JobScope], run_sync: Any, /, func: Callab
 
 def _start_thread(scopes: set[JobScope], start: Callable[..., object], thread: Any, /, *args: object, **options: object) -> object:
     """`is_alive` cannot be used: before Python 3.13, it is false after an interrupted `join`."""
-    if id(thread) not in _starting and thread.ident is None and (job := Job("thread", scopes, can_be_worker=True)).is_own:
+    if id(thread) not in _starting and thread.ident is None and (job := Job("thread", scopes, can_be_worker=True)).origin[0] != POOL:
+        job.is_work = functools.partial(thread_runs_application, thread)
         job.is_daemon = lambda: thread.daemon and not is_marked(thread)
         _follow(job, future := Future[None]())
         _starting[id(thread)] = job, future

@@ -35,6 +35,8 @@ class Position:
         #: Whether `with_lock` or `run_as_leader` runs its work.
         self.has_runner = False
         self.find_jobs: Callable[[], list[Job]] = list
+        #: The installed packages that count as the application.
+        self.packages = {""}
         #: The thread that runs the work.
         self.owner: threading.Thread | None = None
         #: The delay marker that this holder has written.
