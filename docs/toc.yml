@@ -28,6 +28,8 @@
     href: guides/client.md
   - name: Health checks
     href: guides/health-checks.md
+  - name: Spread work over all processes
+    href: guides/shards.md
   - name: Route requests to the leader
     href: guides/leaders.md
   - name: Put a service on the internet
@@ -174,7 +176,7 @@
     href: internals/simulator.md
   - name: Linearizability checks
     href: internals/linearizability.md
-  - name: Bugs found
+  - name: Correctness rules
     href: internals/correctness.md
   - name: Dependencies
     href: internals/dependencies.md

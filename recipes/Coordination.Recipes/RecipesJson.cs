@@ -14,6 +14,7 @@ namespace Coordination.Recipes;
 [JsonSerializable(typeof(DrainReport))]
 [JsonSerializable(typeof(SiteReport))]
 [JsonSerializable(typeof(QueueClockStart))]
+[JsonSerializable(typeof(ReplicaDocument))]
 internal sealed partial class RecipesJson : JsonSerializerContext
 {
     /// <summary>Gets the reader for values that people and scripts may have written.</summary>

@@ -111,7 +111,7 @@ public sealed partial class LeaderService : BackgroundService
         using var end = Traffic is null
             ? CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.LostToken, leadership.HandoverToken)
             : CancellationTokenSource.CreateLinkedTokenSource(leadership.LostToken);
-        var cancelling = CancelBeforeLossAsync(leadership, end);
+        var cancelling = OwnedWork.CancelBeforeLossAsync(() => leadership.Remaining, _options.StopMargin, end);
         var serving = Traffic?.ServeAsync(leadership, end, stoppingToken) ?? Task.CompletedTask;
         try
         {
@@ -168,18 +168,6 @@ public sealed partial class LeaderService : BackgroundService
 
             return failure is CoordinationException;
         }
-    }
-
-    /// <summary>Cancels the work when the lease has less time left than the margin. Each renewal postpones that.</summary>
-    private async Task CancelBeforeLossAsync(Leadership leadership, CancellationTokenSource end)
-    {
-        while (leadership.Remaining - _options.StopMargin is var left && left > TimeSpan.Zero)
-        {
-            // The lease also expires while the machine is suspended, so this clock includes that time.
-            await Task.Delay(Durations.TimerDue(left), SuspendAwareTime.For(TimeProvider.System), end.Token).ConfigureAwait(false);
-        }
-
-        await end.CancelAsync().ConfigureAwait(false);
     }
 
     private static partial class Log

@@ -47,6 +47,22 @@ public sealed class CoordinationBuilder
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>(string name)
         where TWork : class, ILeaderWork => Services.AddLeaderService<TWork>(name);
 
+    /// <summary>Divides work into shards, and spreads them evenly over the processes. Each shard has one owner at a time.</summary>
+    /// <param name="name">The name, which is also that of the settings.</param>
+    /// <param name="shards">The number of shards, from 1 to 1,024.</param>
+    /// <param name="work">The work of one shard, with the services of a new scope. It must stop when its token is cancelled.</param>
+    public OptionsBuilder<ShardedServiceSettings> AddShardedService(
+        string name, int shards, Func<IServiceProvider, Shard, CancellationToken, Task> work) =>
+        Services.AddShardedService(name, shards, work);
+
+    /// <summary>Divides the work of a class into shards, and spreads them evenly over the processes.</summary>
+    /// <typeparam name="TWork">The work. It is registered as a scoped service.</typeparam>
+    /// <param name="name">The name, which is also that of the settings.</param>
+    /// <param name="shards">The number of shards, from 1 to 1,024.</param>
+    public OptionsBuilder<ShardedServiceSettings> AddShardedService<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>(string name, int shards)
+        where TWork : class, IShardWork => Services.AddShardedService<TWork>(name, shards);
+
     /// <summary>Runs work on a schedule. Each run starts in only one of the processes that have the job.</summary>
     /// <param name="name">The name, which is also that of the settings.</param>
     /// <param name="schedule">A cron expression such as <c>0 2 * * *</c>, or an interval such as <c>00:15:00</c>.</param>

@@ -40,6 +40,18 @@ internal static partial class OwnedWork
         }
     }
 
+    /// <summary>Cancels the work when its lease has less time left than a margin. Each renewal postpones that.</summary>
+    public static async Task CancelBeforeLossAsync(Func<TimeSpan> remaining, TimeSpan margin, CancellationTokenSource end)
+    {
+        while (remaining() - margin is var left && left > TimeSpan.Zero)
+        {
+            // The lease also expires while the machine is suspended, so this clock includes that time.
+            await Task.Delay(Durations.TimerDue(left), SuspendAwareTime.For(TimeProvider.System), end.Token).ConfigureAwait(false);
+        }
+
+        await end.CancelAsync().ConfigureAwait(false);
+    }
+
     private static async Task ReportIfOverdueAsync(string name, Task ended, ILogger logger, TimeProvider time)
     {
         await ended.WaitAsync(StopTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -23,7 +23,7 @@ internal static class MissingGrant
         ["services", [not '.', ..] service, _, ..] => $"{(isWrite ? "register" : "discover")} {service}",
         ["locks", .., var marker] when marker.EndsWith(".delay", StringComparison.Ordinal) => $"lock {WithoutSuffix(parts[1..])}",
         ["locks", [_, ..], _, ..] => $"lock {WithoutSuffix(parts[1..^1])}",
-        ["elections", [_, ..], _, ..] => $"campaign {WithoutSuffix(parts[1..^1])}",
+        ["elections", [_, ..], _, ..] => $"campaign {WithoutSuffix([.. parts[1..^1].TakeWhile(static part => part != ".shards")])}",
         ["jobs", [_, ..], _, ..] => $"job {string.Join('/', parts[1..^1])}",
         ["queues", [_, ..] queue, _, ..] =>
             $"queue {string.Join('/', parts[2..^1].TakeWhile(static part => !QueueFolders.Contains(part)).Prepend(queue))}",

@@ -61,6 +61,27 @@ public static class ClientSamples
         return handle is not null;
     }
 
+    public static void Spread(CoordinationBuilder coordination)
+    {
+        coordination.Services.AddSingleton(new Customers(["alice"]));
+
+        // sample
+        coordination.AddShardedService("outbox", shards: 64, async (services, shard, token) =>
+        {
+            using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+            do
+            {
+                foreach (var customer in services.GetRequiredService<Customers>().Ids.Where(shard.Contains))
+                {
+                    await shard.Leadership.PutAsync($"outbox/{customer}", "sent", token);    // fails if the shard has moved
+                }
+            }
+            while (await timer.WaitForNextTickAsync(token));
+        });
+
+        // end
+    }
+
     public static void Lead(CoordinationBuilder coordination)
     {
         // sample
@@ -219,6 +240,8 @@ public static class ClientSamples
         public Task SendAsync(DateTimeOffset day, CancellationToken cancellationToken) =>
             client.KeyValues.PutAsync("invoiced", $"{day:d}", cancellationToken: cancellationToken);
     }
+
+    private sealed record Customers(string[] Ids);
 
     private sealed class NightlyReport : ILeaderWork
     {

@@ -36,6 +36,7 @@ public sealed class SampleTests(SharedServers servers)
         var coordination = ClientSamples.Host(builder);
         ClientSamples.HostRegistration(coordination);
         ClientSamples.Lead(coordination);
+        ClientSamples.Spread(coordination);
         ClientSamples.Consume(coordination);
         ClientSamples.Schedule(coordination);
         builder.Services.AddSingleton<ClientSamples.Shipping>();
@@ -51,6 +52,7 @@ public sealed class SampleTests(SharedServers servers)
         await orders.EnqueueAsync(new ClientSamples.Order(7), cancellationToken: TestLimits.Token);
         var shipped = await FirstAsync(client.Watches.WatchAsync("shipped", fromStart, TestLimits.Token), static _ => true);
         Assert.Equal("7", shipped.Events[0].KeyValue.Value.ToString());
+        await FirstAsync(client.Watches.WatchAsync("outbox/alice", fromStart, TestLimits.Token), static _ => true);
         var cleanup = new Election(client.Root, "elections/cleanup");
         await FirstAsync(cleanup.ObserveAsync(TestLimits.Token), static leader => leader is not null);
         var registry = new ServiceRegistry(client.Root);
@@ -69,7 +71,7 @@ public sealed class SampleTests(SharedServers servers)
     {
         var root = FindRepository(new DirectoryInfo(AppContext.BaseDirectory));
         var source = File.ReadAllText(Path.Combine(root, "tests/Coordination.Client.Tests/Samples/ClientSamples.cs"));
-        string[] guides = ["client", "services", "locks", "elections", "jobs-and-queues"];
+        string[] guides = ["client", "services", "locks", "elections", "shards", "jobs-and-queues"];
         var document = string.Concat(guides.Select(guide => File.ReadAllText(Path.Combine(root, $"docs/guides/{guide}.md"))));
 
         Assert.Equal(

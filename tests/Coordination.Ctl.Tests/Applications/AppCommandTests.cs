@@ -75,6 +75,7 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
         await LacksAsync("register tickets-admin", client.Services.RegisterAsync(InstanceOf("tickets-admin"), cancellationToken: Token));
         await LacksAsync("lock invoices/7", client.Locks.AcquireAsync("invoices/7", cancellationToken: Token));
         await LacksAsync("campaign mail", client.Elections.CampaignAsync("mail", "a", cancellationToken: Token));
+        await LacksAsync("campaign outbox", client.KeyValues.GetAsync("elections/outbox/.shards/7/1", cancellationToken: Token));
         await LacksAsync("queue mail", client.Queues.EnqueueAsync("mail", "a", cancellationToken: Token));
         await LacksAsync("job cleanup", client.KeyValues.GetAsync("jobs/cleanup/last", cancellationToken: Token));
         await Assert.ThrowsAsync<RequestRefusedException>(() => client.KeyValues.PutAsync("services/.app-tickets", "", null, Token));
