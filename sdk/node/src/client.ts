@@ -3,7 +3,6 @@ import { segment } from "./connection/http.js";
 import { type ClientOptions, Context } from "./context.js";
 import { CoordinationError, LockBusyError } from "./errors.js";
 import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
-import { Caller } from "./recipes/caller.js";
 import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
 import { Holds } from "./recipes/holds.js";
 import type { Lock } from "./recipes/lock.js";
@@ -73,11 +72,7 @@ export class Client implements AsyncDisposable {
       throw new TypeError("the value of a candidate must be a string");
     }
 
-    const leadership = (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
-
-    // After the wait, the stack has only the functions that await this call.
-    leadership.caller = new Caller(Client.prototype.campaign);
-    return leadership;
+    return (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
   }
 
   /** Returns the leader of an election, or null. */
@@ -136,21 +131,22 @@ export class Client implements AsyncDisposable {
 
   /**
    * Drains all instances, cancels all waits, and signals the work under all locks. It then waits up to `stopTimeoutMs` for their
-   * release. It releases no lock whose work may still run. If the function that has campaigned calls it, that is a `release`.
+   * release. It releases no lock whose work may still run. A lock or leadership without a scope stays held until its `release`,
+   * an empty event loop, or the exit.
    */
   close(): Promise<void> {
-    return (this.#closed ??= this.#close(new Caller(Client.prototype.close)));
+    return (this.#closed ??= this.#close());
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  async #close(caller: Caller): Promise<void> {
+  async #close(): Promise<void> {
     // The last requests of an instance can still need locks.
     await Promise.all([...this.#registrations].map((registration) => registration.close()));
     this.#context.closing.abort(new CoordinationError("the client is closed"));
-    await this.#holds.close(caller);
+    await this.#holds.close();
   }
 
   #run<T>(signal: AbortSignal | undefined, call: (signal: AbortSignal) => Promise<T>): Promise<T> {

@@ -29,6 +29,9 @@ async function assertHeldUntil(call, finish) {
 const script = (first = "") => `bash -c '${first} exec cat </dev/tcp/127.0.0.1/${server.address().port}'; true`;
 const connected = async () => (await once(server, "connection"))[0].resume();
 
+const runProgram = (program) =>
+  promisify(execFile)(process.execPath, ["--input-type=module", "-e", `import { Client } from "coordination-client"; ${program}`]);
+
 /** Like `await using`, which Node 20 lacks. */
 async function using(lock, work) {
   const dispose = lock[Symbol.asyncDispose];
@@ -57,7 +60,7 @@ await {
   async unreleased() {
     const [leadership, lock] = [await client.campaign(name, "me"), await client.lock(name, { ttlMs: 3000 })];
     const work = setInterval(() => {}, 1000);
-    await new Promise((resolve) => setImmediate(() => resolve(client.close())));
+    await client.close();
     clearInterval(work);
     ok(warnings.length === 2 && warnings.every((warning) => warning.includes("stays held")) && lock.signal.aborted);
     equal(await other.tryLock(name, { waitMs: 5000 }), null);
@@ -66,26 +69,34 @@ await {
     await (await other.tryLock(name)).release();
   },
   async resigned() {
-    // Programs for release 0.3 resign by closing the client.
-    const own = new Client({ endpoints, stopTimeoutMs: 200 });
-    const service = { start: async () => void (await own.campaign(name, "me")), stop: async () => void (await own.close()) };
-    await service.start();
-    await service.stop();
-    equal(await other.leader(name), null);
-
-    // This function does not await the one that leads.
-    const second = new Client({ endpoints, stopTimeoutMs: 50, onWarning: () => {} });
-    const led = await new Promise((resolve) => void (async () => resolve(await second.campaign(name, "me")))());
-    await second.close();
-    equal((await other.leader(name)).value, "me");
-    await led.release();
-
-    // A function that has waited for a signal can have left its work running.
-    const leadership = await client.campaign(name, "me");
-    await Promise.all([once(process, "SIGTERM"), process.kill(process.pid, "SIGTERM")]);
-    await client.close();
-    equal((await other.leader(name)).value, "me");
-    await leadership.release();
+    // Programs for release 0.3 resign by closing the client. The next leader follows their end, long before the TTL.
+    for (const [before, after] of [
+      ["", ""], ["", "process.exit()"], ["const server = createServer().listen(0, '127.0.0.1')", "server.close()"],
+      ["const timer = setInterval(() => {}, 1000)", "clearInterval(timer)"],
+    ]) {
+      await runProgram(`
+        import { createServer } from "node:net";
+        const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000, stopTimeoutMs: 200 });
+        ${before};
+        await client.campaign("${name}", "me");
+        await client.close();
+        ${after};`);
+      equal(await other.leader(name), null);
+    }
+  },
+  async requests() {
+    // Two requests share a wrapper, or the whole handler. The close of one must not end the work of the other.
+    const handle = async (route) => void (await route());
+    for (const [acquire, isHeld] of [
+      [(own) => own.campaign(name, "me"), async () => (await other.leader(name)) !== null],
+      [(own) => own.lock(name), async () => (await other.tryLock(name)) === null],
+    ]) {
+      const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: () => {} });
+      const held = await new Promise((resolve) => void handle(async () => resolve(await acquire(own))));
+      await handle(() => own.close());
+      ok(held.signal.aborted && (await isHeld()));
+      await held.release();
+    }
   },
   async idle() {
     // A server that only listens has no work to wait for. The lock stays held until the exit.
