@@ -20,8 +20,11 @@ export function findDescendants(pids = listProcesses()): Descendant[] {
 }
 
 export function findSession(pid: number): number {
-  // The name of the program comes first, and can contain spaces.
-  return Number(read(pid, "stat").split(") ").at(-1)!.split(" ")[3]);
+  return readStatus(pid, 3);
+}
+
+export function findGroup(pid: number): number {
+  return readStatus(pid, 2);
 }
 
 export function terminate(pid: number): void {
@@ -39,6 +42,11 @@ function listProcesses(): number[] {
     // The system has no /proc. Only the children themselves keep a lock.
     return [];
   }
+}
+
+function readStatus(pid: number, field: number): number {
+  // The name of the program comes first, and can contain spaces.
+  return Number(read(pid, "stat").split(") ").at(-1)!.split(" ")[field]);
 }
 
 function read(pid: number, file: string): string {

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
+import { kill as importedKill } from "node:process";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { background, Client, LockBusyError, LockLostError } from "coordination-client";
@@ -96,6 +97,56 @@ await {
       await handle(() => own.close());
       ok(held.signal.aborted && (await isHeld()));
       await held.release();
+    }
+  },
+  async signalled() {
+    // All ways to signal a child follow one rule. This child ignores the signals, and works until its connection closes.
+    const start = () => spawn(`trap "" TERM INT HUP; ${script()}`, { shell: true, detached: true });
+    for (const send of [
+      (child, signal) => child.kill(signal), ({ pid }, signal) => process.kill(pid, signal),
+      ({ pid }, signal) => process.kill(-pid, signal), ({ pid }, signal) => importedKill(`${pid}`, signal),
+    ]) {
+      for (const signal of [undefined, "SIGINT", 15, 0, "SIGHUP"]) {
+        const lock = await client.lock(name);
+        const [child, connection] = [start(), await connected()];
+        send(child, signal);
+        if (signal === 0 || signal === "SIGHUP") {
+          await lock.release();
+          connection.end();
+        } else {
+          await assertHeldUntil(lock.release(), () => connection.end());
+        }
+      }
+    }
+
+    // Only `child.kill` accepts a name in lower case.
+    let lock = await client.lock(name);
+    const [child, first] = [start(), await connected()];
+    child.kill("sigterm");
+    await assertHeldUntil(lock.release(), () => first.end());
+
+    // A process group can outlive the child.
+    lock = await client.lock(name);
+    const shell = spawn(`trap "" TERM; (${script()}) &`, { shell: true, detached: true });
+    const [second] = await Promise.all([connected(), once(shell, "exit")]);
+    process.kill(-shell.pid);
+    await assertHeldUntil(lock.release(), () => second.end());
+
+    // A program signals its own process group, which contains its child.
+    for (const group of ["0", "-process.pid"]) {
+      const program = `
+        import { spawn } from "node:child_process";
+        import { once } from "node:events";
+        import { Client } from "coordination-client";
+        const client = new Client({ endpoints: "${endpoints}", onWarning: () => {} });
+        const lock = await client.lock("${name}");
+        await once(spawn(${JSON.stringify(`trap "" TERM; echo; ${script()}`)}, { shell: true }).stdout, "data");
+        process.on("SIGTERM", () => {}).kill(${group});
+        await lock.release();
+        await client.close();`;
+      const leader = spawn(process.execPath, ["--input-type=module", "-e", program], { detached: true, stdio: "inherit" });
+      const [exited, connection] = [once(leader, "exit"), await connected()];
+      await assertHeldUntil(exited, () => connection.end());
     }
   },
   async idle() {
