@@ -18,7 +18,9 @@ await once(server, "listening");
 const registration = await client.register("payments", { address: "127.0.0.1", port: server.address().port });
 
 // The server serves during the drain, and its last requests still need their locks.
-process.once("SIGTERM", () => registration.close().then(() => server.close(() => client.close())));
+// Keep the listener: with `once`, a second signal or a library such as execa would end the process immediately.
+let stopping;
+process.on("SIGTERM", () => (stopping ??= registration.close().then(() => server.close(() => client.close()))));
 
 await client.runAsLeader("payments", async ({ signal }) => {
   for (;;) {
