@@ -96,7 +96,7 @@ class BaseLock:
 
     def _own(self, work: object, runner: Literal["with_lock", "run_as_leader"]) -> None:
         self._is_lenient, self._runner, self._scope.awaits_daemons = False, runner, True
-        self._position.has_runner = True
+        self._position.has_runner = self._scope.is_guarded = True
         self._scope.packages.add(str(getattr(getattr(work, "func", work), "__module__", None)).partition(".")[0])
         self._position.lost.subscribe(lambda: self._loop.post(lambda: spawn(self._stop_processes())))
 

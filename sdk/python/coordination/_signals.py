@@ -13,13 +13,14 @@ from types import FrameType
 from typing import Any
 
 from ._greenlets import is_in_hub
+from ._patching import replace
 
-_STOP_SIGNALS = [getattr(signal, name) for name in ("SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT") if hasattr(signal, name)]
+STOP_SIGNALS = [getattr(signal, name) for name in ("SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT") if hasattr(signal, name)]
 _LOOPS = ("asyncio.events", "gevent.hub")
 
 
 def has_stop_handler() -> bool:
-    return any(callable(handler) and handler is not signal.default_int_handler for handler in map(signal.getsignal, _STOP_SIGNALS))
+    return any(callable(handler) and handler is not signal.default_int_handler for handler in map(signal.getsignal, STOP_SIGNALS))
 
 
 def is_in_handler() -> bool:
@@ -57,13 +58,13 @@ def call_before_fatal_signal(on_exit: Callable[[], None]) -> None:
 
     for module, name in ((signal, "raise_signal"), (os, "kill")):
         if inspect.isbuiltin(original := getattr(module, name)):
-            setattr(module, name, wrap(original))
+            replace(module, name, wrap(original))
 
 
 def _is_fatal(number: int) -> bool:
     """The first process of a container survives a signal that it does not handle."""
     blocked = signal.pthread_sigmask(signal.SIG_BLOCK, ()) if hasattr(signal, "pthread_sigmask") else set()
-    return number in _STOP_SIGNALS and signal.getsignal(number) == signal.SIG_DFL and number not in blocked and os.getpid() != 1
+    return number in STOP_SIGNALS and signal.getsignal(number) == signal.SIG_DFL and number not in blocked and os.getpid() != 1
 
 
 def _has_handler(frames: Iterable[FrameType]) -> bool:

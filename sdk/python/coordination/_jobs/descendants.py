@@ -33,6 +33,9 @@ class Descendants:
             return self._select(child, (int(name) for name in os.listdir("/proc") if name.isdigit()))
         return []
 
+    def includes(self, child: int, process: int) -> bool:
+        return sys.platform == "linux" and bool(self._select(child, [process]))
+
     def _select(self, child: int, processes: Iterable[int]) -> list[int]:
         """A daemon, such as an SSH agent, starts its own session, and is not included."""
         found = []

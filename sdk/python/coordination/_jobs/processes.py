@@ -13,15 +13,39 @@ from contextvars import ContextVar
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from weakref import WeakValueDictionary
 
+from .._signals import STOP_SIGNALS
+from . import orphans
 from .descendants import Descendants
-from .scope import Job, JobScope, background, get_mark, is_marked
+from .scope import Job, JobScope, background
 
 # The position of `env` among the arguments of Popen.
 _ENVIRONMENT = 10
 
 # The marker of the worker process that the caller starts.
 _forking: ContextVar[str | None] = ContextVar("coordination_forking", default=None)
+
+# Other signals, such as 0 or SIGUSR1, do not ask a process to end.
+_END_SIGNALS = [*STOP_SIGNALS, *(getattr(signal, name) for name in ("SIGKILL", "SIGABRT") if hasattr(signal, name))]
+
+# The children that are jobs, by their process id.
+_children: "WeakValueDictionary[int, _Child]" = WeakValueDictionary()
+
+
+class _Child:
+    """Remembers a signal to a child or to its descendants. It lives as long as the child's job."""
+
+    def __init__(self, process: int, descendants: Descendants) -> None:
+        self.process, self.descendants, self.is_signalled = process, descendants, False
+
+    def is_target(self, target: int) -> bool:
+        """:param target: A process or a group, as for `os.kill`."""
+        if target > 0 or sys.platform == "win32":
+            return target == self.process or self.descendants.includes(self.process, target)
+        with suppress(OSError):
+            return target in (-1, -self.process) or os.getpgid(self.process) == (-target or os.getpgrp())
+        return False
 
 
 def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *args: Any, **options: Any) -> None:
@@ -33,7 +57,7 @@ def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *
     create(process, *args, **options)
 
     # The finalizer of Popen reaps an ended child, so the job must not delay it with a reference to the object.
-    fields, mark, child = vars(process), get_mark(process), getattr(process, "pid", 0)
+    fields, child = vars(process), getattr(process, "pid", 0)
     peek = process.poll if sys.platform == "win32" else lambda: _peek(child)
     seen: int | None = None
 
@@ -44,7 +68,7 @@ def start(scopes: set[JobScope], create: Callable[..., None], process: Any, /, *
             seen = peek()
         return fields.get("returncode") if seen is None else fields.get("returncode") or seen
 
-    job.is_interrupted = lambda: bool(mark) or _is_killed(find_code())
+    job.is_interrupted = lambda: _is_killed(find_code())
     job.close_pipes = lambda: _close_pipes(SimpleNamespace(**fields))
     _follow(job, child, lambda: find_code() is None, descendants)
 
@@ -56,7 +80,7 @@ async def start_async(scopes: set[JobScope], create: Callable[..., Any], /, *arg
     with background():
         transport, protocol = await create(*args, **options)
     process = transport.get_extra_info("subprocess")
-    job.is_interrupted = lambda: is_marked(process) or _is_killed(transport.get_returncode())
+    job.is_interrupted = lambda: _is_killed(transport.get_returncode())
     job.close_pipes = lambda: _close_pipes(process) if process else _close_sockets(transport)
     _follow(job, child := transport.get_pid(), lambda: transport.get_returncode() is None and _is_running(child, loop), descendants)
     return transport, protocol
@@ -69,19 +93,45 @@ def start_worker(scopes: set[JobScope], create: Callable[..., None], process: An
         create(process)
     finally:
         _forking.reset(token)
-    job.is_interrupted = lambda: is_marked(process)
-    _follow(job, process.pid, lambda: _is_worker_alive(process), descendants)
+    _follow(job, process.pid, lambda: is_worker_alive(process), descendants)
+
+
+def signal_process(_: object, send: Callable[..., object], /, *args: Any) -> object:
+    """Wraps `os.kill`."""
+    _record_signal(*args[:2])
+    return send(*args)
+
+
+def signal_group(_: object, send: Callable[..., object], /, *args: Any) -> object:
+    """Wraps `os.killpg`."""
+    if args and isinstance(args[0], int):
+        _record_signal(-args[0], *args[1:2])
+    return send(*args)
+
+
+def signal_handle(_: object, send: Callable[..., object], process: object, /, *args: object, **options: object) -> object:
+    """Wraps the methods of process objects. They skip `os.kill` on Windows, with uvloop, and if only descendants are left."""
+    _record_signal(getattr(process, "pid", None), (*args, *options.values(), signal.SIGTERM)[0])
+    return send(process, *args, **options)
 
 
 def has_workers() -> bool:
     """`multiprocessing.active_children` would reap the ended ones."""
-    return any(map(_is_worker_alive, getattr(multiprocessing.process, "_children").copy()))
+    return any(map(is_worker_alive, getattr(multiprocessing.process, "_children").copy()))
 
 
-def _is_worker_alive(process: Any) -> bool:
+def is_worker_alive(process: Any) -> bool:
     with suppress(ValueError, OSError):
         return not multiprocessing.connection.wait([process.sentinel], 0) or (hasattr(os, "waitid") and _peek(process.pid) is None)
     return False
+
+
+def _record_signal(target: object = None, number: object = None) -> None:
+    if isinstance(target, int) and (number in _END_SIGNALS or sys.platform == "win32"):
+        known = _children.get(target)
+        for child in [known] if known else filter(None, (reference() for reference in _children.valuerefs())):
+            if not child.is_signalled and child.is_target(target):
+                child.is_signalled = True
 
 
 def _mark_fork() -> None:
@@ -140,8 +190,12 @@ def _follow(job: Job, process: int, is_alive: Callable[[], bool], descendants: D
 
     # A test's replacement starts no process.
     if job.is_own and type(process) is int and process > 0:
-        job.stop = stop
+        child = _children[process] = _Child(process, descendants)
+        is_killed = job.is_interrupted
+        job.stop, job.is_interrupted = stop, lambda: child.is_signalled or is_killed()
         job.begin(lambda: is_alive() or descendants.exist(process))
+        if any(scope.is_guarded for scope in job.scopes.copy()):
+            orphans.watch(process, descendants.marker)
 
         # No callback reports the end of a process, so this removes the earlier ones.
         for scope in job.scopes.copy():

@@ -13,7 +13,7 @@ T = TypeVar("T")
 # Keeps the cost of an acquisition constant for a thread with many locks.
 _NESTING_MAX = 100
 
-# The marks of futures, threads and processes, by their id. A mark is a set that is not empty.
+# The marks of futures, coroutines and threads, by their id. A mark is a set that is not empty.
 _marks: dict[int, set[bool]] = {}
 
 # The scopes that the caller has entered. `background` puts None here, which also hides the scopes of the caller's job.
@@ -43,6 +43,8 @@ class JobScope:
         self.is_done = False
         #: Whether daemon threads keep the lock. In the API of release 0.3, they declare that no code waits for them.
         self.awaits_daemons = True
+        #: Whether the death of this process terminates the processes of the work.
+        self.is_guarded = False
 
     def enter(self) -> None:
         outer = (scope for scope in _scopes.get() if scope and scope is not self and scope.state != "released")
@@ -117,6 +119,16 @@ class Job:
         for scope in self.scopes.copy():
             scope.jobs.add(self)
 
+    @contextmanager
+    def submitting(self) -> Iterator[None]:
+        """A pool can run the job before the submission has returned. The block must call `begin`."""
+        self.begin(lambda: True)
+        try:
+            yield
+        except BaseException:
+            self.end()
+            raise
+
     def leave(self, scope: JobScope) -> None:
         self.scopes.discard(scope)
         scope.jobs.discard(self)
@@ -179,7 +191,7 @@ def waiting(jobs: list[Job], name: str) -> Iterator[None]:
 
 
 def mark_interrupted(_: object, call: Callable[..., T], handle: object, /, *args: object, **options: object) -> T:
-    """Wraps a method after which its future or process should have ended."""
+    """Wraps a method after which its future should have ended."""
     try:
         return call(handle, *args, **options)
     finally:
@@ -195,6 +207,11 @@ def get_mark(handle: object) -> set[bool]:
     if (key := id(handle)) not in _marks:
         weakref.finalize(handle, lambda: _marks.pop(key, None)).atexit = False
     return _marks.setdefault(key, set())
+
+
+def share_mark(handle: object, alias: object) -> None:
+    get_mark(alias)
+    _marks[id(alias)] = get_mark(handle)
 
 
 def is_marked(handle: object) -> bool:

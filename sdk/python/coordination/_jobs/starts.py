@@ -6,18 +6,23 @@ Other libraries wrap the same functions, and replace attributes of threads. So t
 import asyncio
 import functools
 import importlib
+import inspect
+import os
 import subprocess
 import sys
 import threading
 from collections.abc import Callable
+from concurrent import futures
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
+from multiprocessing.pool import ApplyResult, IMapIterator, Pool
 from multiprocessing.process import BaseProcess
-from types import ModuleType
 from typing import Any
 from weakref import WeakKeyDictionary
 
+from .._patching import replace
+from .._pending import mark_async
 from .._thread import Loop, post
-from . import processes
+from . import pools, processes, waits
 from .callers import POOL
 from .scope import Job, JobScope, find_running_jobs, find_scopes, is_marked, mark, mark_interrupted
 from .stacks import coroutine_runs_application, thread_runs_application
@@ -39,6 +44,8 @@ def install() -> None:
     _wrap(asyncio, "run_coroutine_threadsafe", _start_task)
     _wrap(ThreadPoolExecutor, "submit", _submit)
     _wrap(ProcessPoolExecutor, "submit", _submit)
+    _wrap(Pool, "apply_async", pools.apply)
+    _wrap(Pool, "_guarded_task_generation", pools.generate)
     _wrap(Future, "add_done_callback", _add_callback)
     _wrap(_THREAD, "_bootstrap_inner", _run_thread, needs_scope=False)
     _wrap(_THREAD, "start", _start_thread)
@@ -47,13 +54,7 @@ def install() -> None:
     popens = [_POPEN, getattr(sys.modules.get("gevent.subprocess"), "Popen", _POPEN)]
     for owner in popens:
         _wrap(owner, "__init__", processes.start)
-
-    # A job that outlives one of these calls keeps its lock even after a block that has ended normally.
-    for name in ("cancel", "result"):
-        _wrap(Future, name, mark_interrupted)
-    for owner in (*popens, BaseProcess):
-        _wrap(owner, "terminate", mark_interrupted)
-        _wrap(owner, "kill", mark_interrupted)
+    _wrap_interruptions(popens)
     if "anyio" in sys.modules:
         # FastAPI and Starlette use AnyIO's threads.
         _wrap(importlib.import_module("anyio.to_thread"), "run_sync", _submit_to_anyio)
@@ -63,6 +64,26 @@ def install() -> None:
         _wrap_loop(owner)
     if "__init_subclass__" not in vars(asyncio.AbstractEventLoop):
         setattr(asyncio.AbstractEventLoop, "__init_subclass__", classmethod(_add_loop_class))
+
+
+def _wrap_interruptions(popens: list[Any]) -> None:
+    """A job that outlives one of these calls keeps its lock even after a block that has ended normally."""
+    for owner, name in ((Future, "cancel"), (Future, "result"), (ApplyResult, "wait"), (IMapIterator, "next"), (IMapIterator, "__next__")):
+        _wrap(owner, name, mark_interrupted)
+    _wrap(futures, "wait", waits.wait)
+    _wrap(futures, "as_completed", waits.iterate)
+    _wrap(asyncio, "wait", waits.wait_async)
+    _wrap(asyncio, "as_completed", waits.iterate)
+    _wrap(asyncio, "gather", waits.combine)
+    _wrap(asyncio, "shield", waits.combine)
+    _wrap(asyncio.futures, "_chain_future", waits.chain)
+
+    # Any code can send the signal, such as a watchdog outside of the lock.
+    _wrap(os, "kill", processes.signal_process, needs_scope=False)
+    _wrap(os, "killpg", processes.signal_group, needs_scope=False)
+    for handle in (*popens, BaseProcess, asyncio.subprocess.Process):
+        for name in ("send_signal", "terminate", "kill"):
+            _wrap(handle, name, processes.signal_handle, needs_scope=False)
 
 
 def _add_loop_class(owner: Any, /, **options: object) -> None:
@@ -90,10 +111,7 @@ def _wrap(owner: object, name: str, track: Callable[..., object], needs_scope: b
         return original(*args, **options) if needs_scope and not scopes else track(scopes, original, *args, **options)
 
     setattr(start, "_coordination_wrapper", True)
-    setattr(owner, name, start)
-    for module in sys.modules.copy().values() if isinstance(owner, ModuleType) else ():
-        if type(module) is ModuleType and vars(module).get(name) is original:
-            setattr(module, name, start)
+    replace(owner, name, mark_async(start) if inspect.iscoroutinefunction(original) else start)
 
 
 def _start_task(scopes: set[JobScope], create: Callable[..., Any], /, *args: object, **options: object) -> object:
@@ -132,7 +150,7 @@ def _follow_task(job: Job, task: Any, loop: Any) -> None:
 
     # A library's task can also serve other code.
     job.stop = lambda: job.is_own and post(loop, task.cancel)
-    job.is_interrupted = lambda: bool(getattr(task, "cancelling", bool)())
+    job.is_interrupted = lambda: is_marked(task) or is_marked(coroutine) or bool(getattr(task, "cancelling", bool)())
     job.is_over_for_caller = lambda: task.done() and (isinstance(task, Future) or asyncio._get_running_loop() is loop)
     job.begin(is_running)
     task.add_done_callback(end)
@@ -143,8 +161,9 @@ def _submit(scopes: set[JobScope], submit: Callable[..., "Future[Any]"], pool: o
 
     # Other pools pickle their jobs.
     is_local = isinstance(pool, ThreadPoolExecutor) and type(pool).__name__ != "InterpreterPoolExecutor"
-    future = submit(pool, *((job.run,) if is_local else ()), *args, **options)
-    _follow(job, future)
+    with job.submitting():
+        future = submit(pool, *((job.run,) if is_local else ()), *args, **options)
+        _follow(job, future)
     _followed[future] = job.awaited
     return future
 

@@ -4,6 +4,7 @@ import asyncio
 import gc
 import multiprocessing
 import os
+import select
 import signal
 import subprocess
 import sys
@@ -14,7 +15,7 @@ from contextlib import suppress
 from coordination import AsyncClient, Client
 
 from .closing import start
-from .common import assert_released, client, endpoints, name, other
+from .common import assert_released, client, endpoints, name, other, raises
 
 
 def case_success():
@@ -126,6 +127,47 @@ subprocess.Popen("echo; exec cat", shell=True)
         with start(program) as process, Client(endpoints, session_directory=directory) as restarted:
             os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
             assert not restarted.try_lock(name)
+
+
+def case_orphans():
+    """The death of a holder terminates the processes of `with_lock` and `run_as_leader`, and no others."""
+    program = """
+import multiprocessing, os, subprocess, sys, time, coordination
+client = coordination.Client(sys.argv[2], ttl=2)
+def start_others():
+    subprocess.Popen(["sh", "-c", "read line; echo kept"], stdout=2)
+def work(_):
+    with coordination.background():
+        start_others()
+    subprocess.run("exec 3<&0; setsid sh -c 'read line; echo kept' <&3 >&2 &", shell=True)
+    subprocess.run("sleep 30 &", shell=True)
+    multiprocessing.get_context("fork").Process(target=time.sleep, args=(30,)).start()
+    for _ in range(300):
+        subprocess.run("true")
+    subprocess.run("echo; sleep 30; true", shell=True)
+with client.lock(sys.argv[1] + sys.argv[3]):
+    start_others()
+    getattr(client, sys.argv[3])(sys.argv[1], work)
+"""
+    for method, number in (("with_lock", signal.SIGTERM), ("run_as_leader", signal.SIGKILL)):
+        with subprocess.Popen(
+            [sys.executable, "-c", program, name, endpoints, method], env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+        ) as holder:
+            holder.stdout.readline()
+
+            # The client registers a child just after its start.
+            assert not other.try_lock(name + method, wait=0.3)
+            holder.send_signal(number)
+            assert holder.wait() == -number
+
+            # The output ends with the last process of the work.
+            assert select.select([holder.stdout], [], [], 10)[0] and not holder.stdout.read(), method
+            assert holder.communicate()[1] == b"kept\n" * 3
+
+    # The guard is no child of the application.
+    client.with_lock(f"{name}-2", lambda _: subprocess.run("true"))
+    raises(ChildProcessError, "^", os.wait)
 
 
 def case_status():
