@@ -3,6 +3,7 @@ import { segment } from "./connection/http.js";
 import { type ClientOptions, Context } from "./context.js";
 import { CoordinationError, LockBusyError } from "./errors.js";
 import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
+import { Caller } from "./recipes/caller.js";
 import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
 import { Holds } from "./recipes/holds.js";
 import type { Lock } from "./recipes/lock.js";
@@ -72,7 +73,11 @@ export class Client implements AsyncDisposable {
       throw new TypeError("the value of a candidate must be a string");
     }
 
-    return (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
+    const leadership = (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
+
+    // After the wait, the stack has only the functions that await this call.
+    leadership.caller = new Caller(Client.prototype.campaign);
+    return leadership;
   }
 
   /** Returns the leader of an election, or null. */
@@ -131,22 +136,21 @@ export class Client implements AsyncDisposable {
 
   /**
    * Drains all instances, cancels all waits, and signals the work under all locks. It then waits up to `stopTimeoutMs` for their
-   * release. It releases no lock whose work may still run. A lock or leadership without a scope stays held until its `release`,
-   * an empty event loop, or the exit.
+   * release. It releases no lock whose work may still run. If the function that has campaigned calls it, that is a `release`.
    */
   close(): Promise<void> {
-    return (this.#closed ??= this.#close());
+    return (this.#closed ??= this.#close(new Caller(Client.prototype.close)));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  async #close(): Promise<void> {
+  async #close(caller: Caller): Promise<void> {
     // The last requests of an instance can still need locks.
     await Promise.all([...this.#registrations].map((registration) => registration.close()));
     this.#context.closing.abort(new CoordinationError("the client is closed"));
-    await this.#holds.close();
+    await this.#holds.close(caller);
   }
 
   #run<T>(signal: AbortSignal | undefined, call: (signal: AbortSignal) => Promise<T>): Promise<T> {

@@ -4,8 +4,8 @@ import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
+import { type Caller, handlesSignals, watchSignalHandlers } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
-import { handlesSignals, watchSignalHandlers } from "./handlers.js";
 import { Lock } from "./lock.js";
 
 const IDLE_CHECK_MS = 50;
@@ -51,9 +51,10 @@ export class Holds {
   }
 
   /** Signals all work, and waits for it until the stop timeout. The connection closes after the last release. */
-  async close(): Promise<void> {
+  async close(caller: Caller): Promise<void> {
     const { context } = this;
     this.#locks.forEach((lock) => lock.stop(context.closing.signal.reason));
+    this.#locks.forEach((lock) => !lock.isScoped && lock.caller && caller.ends(lock.caller) && void lock.release());
 
     // An empty event loop proves that no work runs, but only the second time: work can await this call, or start in `beforeExit`.
     let onEmpty!: () => void;

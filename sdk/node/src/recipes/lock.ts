@@ -1,5 +1,6 @@
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController } from "../signals.js";
+import type { Caller } from "./caller.js";
 import type { Position } from "./position.js";
 import { Scope } from "./scope.js";
 
@@ -15,6 +16,9 @@ export class Lock implements AsyncDisposable {
 
   /** @internal Whether a scope will release it when its work has ended. */
   isScoped = false;
+
+  /** @internal The code that has campaigned for this leadership. */
+  caller: Caller | undefined;
 
   /** @internal */
   loss: LockLostError | undefined;
