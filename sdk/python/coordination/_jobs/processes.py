@@ -15,7 +15,6 @@ from types import SimpleNamespace
 from typing import Any
 from weakref import WeakValueDictionary
 
-from .._signals import STOP_SIGNALS
 from . import orphans
 from .descendants import Descendants
 from .scope import Job, JobScope, background
@@ -26,8 +25,8 @@ _ENVIRONMENT = 10
 # The marker of the worker process that the caller starts.
 _forking: ContextVar[str | None] = ContextVar("coordination_forking", default=None)
 
-# Other signals, such as 0 or SIGUSR1, do not ask a process to end.
-_END_SIGNALS = [*STOP_SIGNALS, *(getattr(signal, name) for name in ("SIGKILL", "SIGABRT") if hasattr(signal, name))]
+# Other signals, such as 0 or SIGUSR1, do not ask a process to end. Servers reload their configuration at SIGHUP.
+_END_SIGNALS = [getattr(signal, name) for name in ("SIGTERM", "SIGINT", "SIGQUIT", "SIGKILL") if hasattr(signal, name)]
 
 # The children that are jobs, by their process id.
 _children: "WeakValueDictionary[int, _Child]" = WeakValueDictionary()

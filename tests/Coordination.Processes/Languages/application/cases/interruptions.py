@@ -15,7 +15,7 @@ from unittest import mock
 from .common import assert_released, client, name, other, raises
 
 # The shell and its child ignore the signals, and run until they read a line.
-SCRIPT = "trap '' TERM INT USR1; exec 3<&0; head -n 1 <&3 >/dev/null & echo $!; wait"
+SCRIPT = "trap '' TERM INT HUP; exec 3<&0; head -n 1 <&3 >/dev/null & echo $!; wait"
 
 reader, writer = os.pipe()
 
@@ -56,7 +56,7 @@ def case_signalled():
         lambda: shell.send_signal(signal.SIGTERM), lambda: shell.send_signal(sig=signal.SIGINT), lambda: os.kill(shell.pid, signal.SIGTERM),
         lambda: os.killpg(shell.pid, signal.SIGTERM), lambda: os.kill(-shell.pid, signal.SIGTERM), lambda: kill(shell.pid, signal.SIGTERM),
         lambda: os.kill(descendant, signal.SIGTERM), lambda: in_thread(shell.pid, signal.SIGTERM))
-    for index, send in enumerate((*stops, lambda: os.kill(shell.pid, 0), lambda: shell.send_signal(signal.SIGUSR1))):
+    for index, send in enumerate((*stops, lambda: os.kill(shell.pid, 0), lambda: shell.send_signal(signal.SIGHUP))):
         with client.lock(name):
             shell = subprocess.Popen(SCRIPT, shell=True, stdin=reader, stdout=subprocess.PIPE, start_new_session=True)
             descendant = int(shell.stdout.readline())
