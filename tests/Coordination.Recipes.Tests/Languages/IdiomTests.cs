@@ -13,7 +13,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     private string Endpoints => string.Join(',', cluster.Servers.Urls);
 
     [Theory, InlineData("sigterm"), InlineData("unreleased"), InlineData("loss"), InlineData("leader"), InlineData("cancellations")]
-    [InlineData("input"), InlineData("sizes")]
+    [InlineData("input"), InlineData("sizes"), InlineData("exec")]
     public async Task A_case_passes_in_both_languages(string name)
     {
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
@@ -29,6 +29,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("indirect"), InlineData("loops"), InlineData("mocks"), InlineData("success"), InlineData("pending")]
     [InlineData("reraised"), InlineData("resigned"), InlineData("restart")]
     [InlineData("status"), InlineData("autospec"), InlineData("scheduled"), InlineData("workers"), InlineData("idle")]
+    [InlineData("signalled"), InlineData("abandoned"), InlineData("pools"), InlineData("orphans")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio", "gevent", "uvloop");
@@ -38,7 +39,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     }
 
     [Theory, InlineData("resumed"), InlineData("resigned"), InlineData("children"), InlineData("leftovers"), InlineData("killed")]
-    [InlineData("exit"), InlineData("idle"), InlineData("executables")]
+    [InlineData("exit"), InlineData("idle"), InlineData("executables"), InlineData("requests"), InlineData("signalled")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 

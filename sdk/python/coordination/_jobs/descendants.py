@@ -4,10 +4,14 @@ import ctypes
 import itertools
 import os
 import sys
+import time
 import uuid
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
+
+_LOAD_WAITS_MAX = 1000
 
 
 class Descendants:
@@ -42,10 +46,25 @@ class Descendants:
         for process in processes:
             # The process can have ended, or belong to another user.
             with suppress(OSError):
-                if os.getsid(process) in (os.getsid(0), child):
-                    with open(f"/proc/{process}/environ", "rb") as environment:
-                        found += [process] if self.marker.encode() in environment.read() else []
+                if os.getsid(process) in (os.getsid(0), child) and self.marker.encode() in _read_variables(process):
+                    found.append(process)
         return found
+
+
+def _read_variables(process: int) -> bytes:
+    """They are empty while the kernel loads a new program. So an empty result counts only if the same program was loaded all the time."""
+    folder, before = Path(f"/proc/{process}"), None
+    for _ in range(_LOAD_WAITS_MAX):
+        if variables := (folder / "environ").read_bytes():
+            return variables
+        fields = (folder / "stat").read_bytes().rpartition(b") ")[2].split()
+        size, code, stack = fields[20], fields[23], fields[25]
+        if size != b"0" and code == b"0":
+            time.sleep(0.001)
+        elif before == (code, stack):
+            break
+        before = (code, stack)
+    return b""
 
 
 def _read_environment() -> Mapping[str, str]:

@@ -3,6 +3,7 @@ import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict
 import { exec, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { createRequire as requireFrom } from "node:module";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { kill as importedKill } from "node:process";
@@ -61,7 +62,7 @@ await {
   async unreleased() {
     const [leadership, lock] = [await client.campaign(name, "me"), await client.lock(name, { ttlMs: 3000 })];
     const work = setInterval(() => {}, 1000);
-    await client.close();
+    await new Promise((resolve) => setImmediate(() => resolve(client.close())));
     clearInterval(work);
     ok(warnings.length === 2 && warnings.every((warning) => warning.includes("stays held")) && lock.signal.aborted);
     equal(await other.tryLock(name, { waitMs: 5000 }), null);
@@ -70,7 +71,13 @@ await {
     await (await other.tryLock(name)).release();
   },
   async resigned() {
-    // Programs for release 0.3 resign by closing the client. The next leader follows their end, long before the TTL.
+    // Programs for release 0.3 resign by closing the client.
+    const own = new Client({ endpoints });
+    await (async () => void (await own.campaign(name, "me")))();
+    await own.close();
+    equal(await other.leader(name), null);
+
+    // If another function closes it, the next leader follows the program's end, long before the TTL.
     for (const [before, after] of [
       ["", ""], ["", "process.exit()"], ["const server = createServer().listen(0, '127.0.0.1')", "server.close()"],
       ["const timer = setInterval(() => {}, 1000)", "clearInterval(timer)"],
@@ -80,13 +87,20 @@ await {
         const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000, stopTimeoutMs: 200 });
         ${before};
         await client.campaign("${name}", "me");
-        await client.close();
+        await (async () => void (await client.close()))();
         ${after};`);
       equal(await other.leader(name), null);
     }
+
+    // A function that has waited for a signal can have left its work running.
+    const leadership = await client.campaign(name, "me");
+    await Promise.all([once(process, "SIGTERM"), process.kill(process.pid, "SIGTERM")]);
+    await client.close();
+    equal((await other.leader(name)).value, "me");
+    await leadership.release();
   },
   async requests() {
-    // Two requests share a wrapper, or the whole handler. The close of one must not end the work of the other.
+    // Two requests share a wrapper. The close of one must not end the work of the other.
     const handle = async (route) => void (await route());
     for (const [acquire, isHeld] of [
       [(own) => own.campaign(name, "me"), async () => (await other.leader(name)) !== null],
@@ -98,6 +112,16 @@ await {
       ok(held.signal.aborted && (await isHeld()));
       await held.release();
     }
+  },
+  async exec() {
+    // The environment of a process is empty while it loads a program. This one does nothing else.
+    const entry = requireFrom(import.meta.url).resolve("coordination-client");
+    const { createMarker, findDescendants } = requireFrom(entry)("./recipes/descendants.js");
+    const loop = 'exec sh -c "$0" "$0"';
+    const child = spawn("sh", ["-c", loop, loop], { env: { ...process.env, [createMarker()]: "1" } });
+    const missed = Array.from({ length: 500 }, () => findDescendants([child.pid])).filter((found) => found.length === 0);
+    child.kill();
+    equal(missed.length, 0);
   },
   async signalled() {
     // All ways to signal a child follow one rule. This child ignores the signals, and works until its connection closes.

@@ -87,6 +87,17 @@ def case_children():
         assert_released()
 
 
+def case_exec():
+    """The environment of a process is empty while it loads a program. This one does nothing else."""
+    from coordination._jobs.descendants import Descendants
+
+    descendants, script = Descendants(), 'exec sh -c "$0" "$0"'
+    with subprocess.Popen(["sh", "-c", script, script], env=descendants.mark(None)) as process:
+        found = [descendants.includes(process.pid, process.pid) for _ in range(500)]
+        process.kill()
+    assert all(found), found.count(False)
+
+
 def case_descendants():
     """Programs such as npm and Python close the descriptors that they have inherited."""
     def run():
