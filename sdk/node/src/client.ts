@@ -73,10 +73,9 @@ export class Client implements AsyncDisposable {
       throw new TypeError("the value of a candidate must be a string");
     }
 
+    const caller = new Caller(Client.prototype.campaign);
     const leadership = (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
-
-    // After the wait, the stack has only the functions that await this call.
-    leadership.caller = new Caller(Client.prototype.campaign);
+    leadership.caller = caller;
     return leadership;
   }
 

@@ -4,9 +4,9 @@ const SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"];
 let hasHandledSignal = false;
 let isListening = false;
 
-/** The application's functions that call or await a method of the client. */
+/** The application's function that calls a method of the client. */
 export class Caller {
-  readonly #functions: string[];
+  readonly #function: string | undefined;
 
   constructor(method: (...values: never[]) => unknown) {
     const [trace, { prepareStackTrace }] = [{ stack: [] as NodeJS.CallSite[] }, Error];
@@ -15,21 +15,15 @@ export class Caller {
     const sites = Array.isArray(trace.stack) ? trace.stack : [];
     Reflect.set(Error, "prepareStackTrace", prepareStackTrace);
 
-    // `Promise.all` can end while the call's function still runs.
-    const combinator = sites.findIndex((site) => typeof site.getPromiseIndex() === "number");
-    this.#functions = sites
-      .slice(0, combinator < 0 ? undefined : combinator)
-      .filter((site) => !/^node:|node_modules/.test(site.getFileName() ?? "node:"))
-      .map((site) => `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`);
+    // Outer functions prove nothing: requests share them, and a timeout ends them while the inner one still works.
+    const site = sites.find((one) => !/^node:|node_modules/.test(one.getFileName() ?? "node:"));
+    this.#function = site && `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
     watchSignalHandlers();
   }
 
-  /**
-   * Returns whether this call ends the code that made an earlier one. Only the direct caller counts, because requests share their outer
-   * functions. A signal can also wake that code while its work still runs.
-   */
+  /** Returns whether this call ends the function that made an earlier one. A signal can also wake it while its work still runs. */
   ends(earlier: Caller): boolean {
-    return !handlesSignals() && this.#functions.slice(0, 1).some((one) => earlier.#functions.includes(one));
+    return !handlesSignals() && this.#function !== undefined && this.#function === earlier.#function;
   }
 }
 

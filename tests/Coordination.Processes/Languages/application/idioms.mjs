@@ -73,9 +73,16 @@ await {
   async resigned() {
     // Programs for release 0.3 resign by closing the client.
     const own = new Client({ endpoints });
-    await (async () => void (await own.campaign(name, "me")))();
+    await own.campaign(name, "me");
     await own.close();
     equal(await other.leader(name), null);
+
+    // A timeout can end this function while the one that has campaigned still works.
+    const second = new Client({ endpoints, stopTimeoutMs: 50, onWarning: () => {} });
+    const led = await Promise.race([(async () => await second.campaign(name, "me"))(), new Promise(() => {})]);
+    await second.close();
+    equal((await other.leader(name)).value, "me");
+    await led.release();
 
     // If another function closes it, the next leader follows the program's end, long before the TTL.
     for (const [before, after] of [
