@@ -20,7 +20,7 @@ export class Session {
   #lastFailure = "no member has responded in time";
   #grantingLink: Link | undefined;
   #isScheduled = false;
-  #isTicking = false;
+  #stopTick: (() => void) | undefined;
 
   constructor(http: Http) {
     this.#http = http;
@@ -113,10 +113,12 @@ export class Session {
       this.#carriers.get(machine.link!)!.send(request);
     }
 
-    if (!this.#isTicking && !machine.isAtRest) {
-      this.#isTicking = true;
-      after(TICK_MS, () => {
-        this.#isTicking = false;
+    if (machine.isAtRest) {
+      this.#stopTick?.();
+      this.#stopTick = undefined;
+    } else {
+      this.#stopTick ??= after(TICK_MS, () => {
+        this.#stopTick = undefined;
         this.change().tick();
       });
     }
