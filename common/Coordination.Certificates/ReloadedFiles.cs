@@ -13,7 +13,7 @@ internal sealed class ReloadedFiles<T> : IReloadable
     private readonly Func<T> _read;
     private volatile T _current;
     private volatile string? _problem;
-    private string _seen;
+    private volatile string _seen;
     private int _version;
 
     /// <summary>Reads the files for the first time.</summary>
@@ -44,37 +44,54 @@ internal sealed class ReloadedFiles<T> : IReloadable
     /// <inheritdoc/>
     public bool Reload()
     {
-        // Another thread is already reloading. Use the current value.
-        if (!Monitor.TryEnter(_lock))
+        // Handshakes compare the files in parallel. After a change they wait, because the previous CA or revocation list is wrong now.
+        if (IsUnchanged())
         {
             return false;
         }
 
-        var before = _problem;
+        lock (_lock)
+        {
+            return ReloadLocked();
+        }
+    }
+
+    private bool IsUnchanged()
+    {
         try
         {
-            var now = Fingerprint();
+            return Fingerprint() == _seen;
+        }
+        catch (Exception unreadable) when (PemFiles.IsUnreadable(unreadable))
+        {
+            return false;
+        }
+    }
+
+    private bool ReloadLocked()
+    {
+        var (before, now) = (_problem, _seen);
+        try
+        {
+            now = Fingerprint();
             if (now == _seen)
             {
                 return false;
             }
 
-            // Certificate and key are seldom replaced at the same moment. If they do not match yet, the second change triggers another
-            // read.
-            _seen = now;
             _current = _read();
             _problem = null;
             Volatile.Write(ref _version, _version + 1);
+            _seen = now;
             return true;
         }
         catch (Exception unreadable) when (PemFiles.IsUnreadable(unreadable))
         {
+            // Certificate and key are seldom replaced at the same moment. If they do not match yet, the second change triggers another
+            // read.
             _problem = unreadable.Message;
+            _seen = now;
             return before != _problem;
-        }
-        finally
-        {
-            Monitor.Exit(_lock);
         }
     }
 
