@@ -96,9 +96,10 @@ export class Holds {
   }
 }
 
-/** Returns whether the process has no timer, connection, request or child, apart from its output. */
+/** Returns whether the process has no timer, connection, request or child, apart from its output and an input that it does not read. */
 function isOnlyListening(): boolean {
-  const outputs = [process.stdout, process.stderr].filter((stream) => stream instanceof Socket);
+  const unread = process.stdin.readableFlowing === null ? [process.stdin] : [];
+  const streams = [process.stdout, process.stderr, ...unread].filter((stream) => stream instanceof Socket);
   const others = process.getActiveResourcesInfo().filter((kind) => kind !== "TCPServerWrap");
-  return others.length <= outputs.length && others.every((kind) => kind === "PipeWrap" || kind === "TTYWrap");
+  return others.length <= streams.length && others.every((kind) => kind === "PipeWrap" || kind === "TTYWrap");
 }
