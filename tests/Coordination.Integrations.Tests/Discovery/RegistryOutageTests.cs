@@ -41,8 +41,10 @@ public sealed class RegistryOutageTests
         Assert.Contains(store.Url.ToString(), unknown.Message, StringComparison.Ordinal);
         Assert.Contains("'orders'", unknown.Message, StringComparison.Ordinal);
 
+        // After a long outage, the application's client fails calls immediately until one of them gets a response.
         await store.Restart();
-        await Register(store.Client, "orders", 5001);
+        await using var service = new CoordinationClient(store.Endpoint);
+        await Register(service, "orders", 5001);
         await Eventually.Holds(
             async () => await application.Resolve("http://orders") is ["127.0.0.1:5001"],
             options: WaitOptions.Despite<HttpRequestException>());
