@@ -19,7 +19,8 @@ public sealed class OrleansClusterTests(ITestOutputHelper output)
         Assert.Contains("Pods with Orleans' labels: bank-06 bank-07 bank-08.", printed, StringComparison.Ordinal);
     }
 
-    [Fact]
+    /// <summary>Seven silos need both cores, so the release gate runs it alone.</summary>
+    [Fact(Explicit = true)]
     [Trait("Tier", "Long")]
     public async Task The_whole_show_passes_with_tls_users_and_kubernetes_hosting()
     {
