@@ -41,7 +41,7 @@ internal sealed class ShardWorker(
                 ShardLog.CannotClaim(logger, index, name, failure.Message);
             }
 
-            await Task.Delay(RefusedDelay, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Backoff.Spread(RefusedDelay), cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

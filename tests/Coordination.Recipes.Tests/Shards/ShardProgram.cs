@@ -70,7 +70,7 @@ internal sealed class ShardProgram : IDisposable
         {
             await using var file = File.Open(Path.Combine(folder, $"{shard.Index}"), FileMode.Append, FileAccess.Write, FileShare.None);
             Console.WriteLine($"+ {shard.Index} {shard.Leadership.FencingToken.Value}");
-            await Task.Delay(Timeout.InfiniteTimeSpan, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await new TaskCompletionSource().Task.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Console.WriteLine($"- {shard.Index}");
         }
         catch (IOException failure)

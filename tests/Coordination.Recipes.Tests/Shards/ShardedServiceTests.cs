@@ -143,7 +143,7 @@ public sealed class ShardedServiceTests(SharedServers servers) : IAsyncDisposabl
             try
             {
                 await (begin?.Invoke(shard) ?? Task.CompletedTask);
-                await Task.Delay(Timeout.InfiniteTimeSpan, token);
+                await new TaskCompletionSource().Task.WaitAsync(token);
             }
             finally
             {
