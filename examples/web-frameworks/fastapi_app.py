@@ -26,7 +26,7 @@ async def peer() -> dict[str, int]:
 async def settle(leadership: AsyncLock) -> None:
     while not leadership.is_lost:
         print("Settling payments", flush=True)
-        await asyncio.sleep(10)
+        await leadership.wait_lost(10)
 
 
 class Server(uvicorn.Server):

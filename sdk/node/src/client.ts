@@ -35,7 +35,7 @@ export class Client implements AsyncDisposable {
   /** Runs work under a lock, and releases it when the work has ended. Rejects with a LockLostError if it was lost before that. */
   async withLock<T>(name: string, work: Work<T>, options: LockOptions & { waitMs?: number } = {}): Promise<T> {
     checkWork(work);
-    const lock = await this.tryLock(name, { ...options, waitMs: options.waitMs ?? Infinity });
+    const lock = await this.#acquire(name, undefined, options.waitMs ?? Infinity, options);
     if (!lock) {
       throw new LockBusyError(`${name} is still held after ${options.waitMs} ms`);
     }
@@ -45,12 +45,12 @@ export class Client implements AsyncDisposable {
 
   /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
-    return (await this.#holds.acquire(new Acquisition(this.#context, name, undefined, Infinity, options), options.signal))!;
+    return (await this.#acquire(name, undefined, Infinity, options, new Caller(Client.prototype.lock)))!;
   }
 
   /** Acquires the lock if it becomes available within `waitMs` (0). Returns null if another process still holds it. */
   async tryLock(name: string, options: LockOptions & { waitMs?: number } = {}): Promise<Lock | null> {
-    return this.#holds.acquire(new Acquisition(this.#context, name, undefined, options.waitMs ?? 0, options), options.signal);
+    return this.#acquire(name, undefined, options.waitMs ?? 0, options, new Caller(Client.prototype.tryLock));
   }
 
   /**
@@ -73,10 +73,7 @@ export class Client implements AsyncDisposable {
       throw new TypeError("the value of a candidate must be a string");
     }
 
-    const caller = new Caller(Client.prototype.campaign);
-    const leadership = (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
-    leadership.caller = caller;
-    return leadership;
+    return (await this.#acquire(name, value ?? "", Infinity, options, new Caller(Client.prototype.campaign)))!;
   }
 
   /** Returns the leader of an election, or null. */
@@ -134,8 +131,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Drains all instances, cancels all waits, and signals the work under all locks. It then waits up to `stopTimeoutMs` for their
-   * release. It releases no lock whose work may still run. If the function that has campaigned calls it, that is a `release`.
+   * Drains all instances, cancels all waits, and signals the work under all locks. It then waits up to `stopTimeoutMs` for the scopes
+   * to end. It releases only the locks that the calling function has acquired itself, and only if the program handles no stop signal.
    */
   close(): Promise<void> {
     return (this.#closed ??= this.#close(new Caller(Client.prototype.close)));
@@ -150,6 +147,10 @@ export class Client implements AsyncDisposable {
     await Promise.all([...this.#registrations].map((registration) => registration.close()));
     this.#context.closing.abort(new CoordinationError("the client is closed"));
     await this.#holds.close(caller);
+  }
+
+  #acquire(name: string, value: string | undefined, waitMs: number, options: LockOptions, caller?: Caller): Promise<Lock | null> {
+    return this.#holds.acquire(new Acquisition(this.#context, name, value, waitMs, options), options.signal, caller);
   }
 
   #run<T>(signal: AbortSignal | undefined, call: (signal: AbortSignal) => Promise<T>): Promise<T> {

@@ -7,5 +7,4 @@ export type { AcquireOptions, CampaignOptions, LockOptions } from "./recipes/acq
 export type { Instance, InstanceFilter, Service } from "./recipes/discovery.js";
 export type { Lock } from "./recipes/lock.js";
 export type { InstanceOptions, Registration } from "./recipes/registration.js";
-export { background } from "./recipes/scope.js";
 export type { LeaderOptions, Work } from "./recipes/work.js";

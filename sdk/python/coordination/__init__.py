@@ -4,7 +4,6 @@ from ._async_client import AsyncClient
 from ._cancellation import Cancellation
 from ._client import Client
 from ._errors import CancelledError, CoordinationError, LockBusyError, LockLostError, RefusedError, UnavailableError
-from ._jobs import background
 from ._lock import AsyncLock, Lock
 from ._recipes.discovery import Instance, Service
 from ._recipes.leader import Holder
@@ -12,5 +11,5 @@ from ._registration import AsyncRegistration, Registration
 
 __all__ = [
     "AsyncClient", "AsyncLock", "AsyncRegistration", "Cancellation", "CancelledError", "Client", "CoordinationError", "Holder", "Instance",
-    "Lock", "LockBusyError", "LockLostError", "RefusedError", "Registration", "Service", "UnavailableError", "background",
+    "Lock", "LockBusyError", "LockLostError", "RefusedError", "Registration", "Service", "UnavailableError",
 ]

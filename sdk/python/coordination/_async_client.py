@@ -1,16 +1,12 @@
-import asyncio
 import math
-import threading
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Mapping, Sequence
 from contextlib import suppress
-from typing import TypeVar
+from typing import Any, TypeVar, cast
 
 from ._async_work import run_work
 from ._base import BaseClient
-from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
-from ._jobs import JobScope, enter_scope, find_running_jobs
-from ._lock import AsyncLock, create_lock, wait_in
+from ._lock import AsyncLock, acquire_async
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
@@ -32,34 +28,32 @@ class AsyncClient(BaseClient):
         async with self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay) as lock:
             if not lock:
                 raise LockBusyError(f"{name} is still held after {wait} s")
-            lock._own(work, "with_lock")
             lock._check_can_start()
-            task = await run_work(work, lock, lock._position.lost)
+            task = await run_work(work, lock)
             if task.cancelled() or not task.exception():
                 lock._check_held()
             return task.result()
 
     def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock]:
         """See `Client.lock`. Use it with `async with` or `await`."""
-        return Pending(self._hold(self._lock(name, ttl, lock_delay), enter_scope()))
+        return Pending(self._hold(self._lock(name, ttl, lock_delay)))
 
     def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock | None]:
         """See `Client.try_lock`. The body of `async with` also runs if the result is None."""
-        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait), enter_scope()))
+        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait)))
 
     async def run_as_leader(
         self, name: str, work: Callable[[AsyncLock], Awaitable[object]], *, value: str | None = None, ttl: float | None = None,
         priority: int = 0, registration: AsyncRegistration | None = None,
     ) -> None:
-        """See `Client.run_as_leader`. The work is cancelled when it must stop, and the resignation follows its cleanup."""
+        """See `Client.run_as_leader`. The work must end when `is_lost` is true. Only a loss or the caller cancels it."""
         with suppress(CancelledError):
             candidacy = self._create_candidacy(name, work, value, ttl, priority, registration)
             while not candidacy.is_over:
-                async with await self._hold(self._core.hold(candidacy.win, f"elections/{name}/"), enter_scope()) as leadership:
-                    leadership._own(work, "run_as_leader")
+                async with await self._hold(self._core.hold(candidacy.win)) as leadership:
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
-                            task = await run_work(work, leadership, leadership._position.stopped)
+                            task = await run_work(work, leadership)
                             if task.cancelled():
                                 raise CancelledError("the work has awaited a cancelled task")
                             task.result()
@@ -67,12 +61,13 @@ class AsyncClient(BaseClient):
                         if registration:
                             await leadership.wait_lost()
                     except Exception as error:
+                        leadership._stop()
                         if not (isinstance(error, CancelledError) and leadership.is_lost):
                             candidacy.report_failure()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
         """See `Client.campaign`."""
-        return Pending(self._hold(self._campaign(name, value, ttl, priority), enter_scope()))
+        return Pending(self._hold(self._campaign(name, value, ttl, priority)))
 
     async def leader(self, name: str) -> Holder | None:
         """See `Client.leader`."""
@@ -109,11 +104,10 @@ class AsyncClient(BaseClient):
         return self._services.get(service) or await self._discover(service).wait_async()
 
     async def close(self) -> None:
-        """See `Client.close`. It waits for other tasks to release their locks."""
-        self._is_closed, caller, is_only_task = True, threading.current_thread(), len(asyncio.all_tasks()) == 1
-        own = find_running_jobs()
+        """See `Client.close`. It waits for the scopes of other tasks."""
+        self._is_closed = True
         with suppress(CancelledError):
-            await self._core.close(caller if is_only_task else None, lambda one: is_only_task and is_idle(one, caller, own)).wait_async()
+            await self._core.close(blocks_thread=False).wait_async()
 
     async def __aenter__(self) -> "AsyncClient":
         return self
@@ -121,11 +115,9 @@ class AsyncClient(BaseClient):
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    async def _try_hold(self, call: Call[Position | None], scope: JobScope) -> AsyncLock | None:
-        position = await wait_in(scope, call)
-        return create_lock(AsyncLock, self._core.loop, position, scope) if position else None
+    def _try_hold(self, call: Call[Position | None]) -> Coroutine[Any, Any, AsyncLock | None]:
+        return acquire_async(call, lambda position: AsyncLock(self._core.loop, position) if position else None)
 
-    async def _hold(self, call: Call[Position | None], scope: JobScope) -> AsyncLock:
-        lock = await self._try_hold(call, scope)
-        assert lock is not None
-        return lock
+    def _hold(self, call: Call[Position | None]) -> Coroutine[Any, Any, AsyncLock]:
+        """A wait without a limit always has a result."""
+        return cast(Coroutine[Any, Any, AsyncLock], self._try_hold(call))

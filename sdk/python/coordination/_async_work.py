@@ -3,32 +3,35 @@
 import asyncio
 import inspect
 import sys
+import threading
 from collections.abc import Awaitable, Callable
 from contextlib import nullcontext
 from typing import Any, TypeVar
 
 from ._base import check_no_generator
-from ._cancellation import Cancellation
-from ._jobs import background
 from ._lock import AsyncLock
+from ._recipes.position import Owner
 
 T = TypeVar("T")
 
 _CHECK_SECONDS = 0.5
 
 
-async def run_work(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signal: Cancellation) -> "asyncio.Future[T]":
-    """Cancels work at a signal or with the caller, and waits for its end. While the lock is held, its cleanup is not interrupted."""
+async def run_work(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock) -> "asyncio.Future[T]":
+    """Cancels work at a loss or with the caller, and waits for its end. While the lock is held, its cleanup is not interrupted.
+
+    Any other stop only signals it. A cancellation would leave behind what the work shields, and the release would overtake that.
+    """
     started: Any = work(lock)
     check_no_generator(started)
 
     # When asyncio.run ends, it cancels every task, including the work. This task reveals that.
     shutdown: asyncio.Future[None] = asyncio.Future()
-    with background():
-        sentinel = asyncio.create_task(asyncio.wait_for(shutdown, None))
+    sentinel = asyncio.create_task(asyncio.wait_for(shutdown, None))
 
     # A plain function has already done its work, which must not count as a failure.
     task: asyncio.Future[T] = asyncio.ensure_future(started if inspect.isawaitable(started) else asyncio.sleep(0, started))
+    lock._position.owner = Owner(threading.current_thread(), task)
     is_cancelled, interruption = False, None
     anyio: Any = sys.modules.get("anyio")
 
@@ -36,7 +39,7 @@ async def run_work(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, s
         nonlocal is_cancelled
         is_cancelled = is_cancelled or shutdown.cancelled() or task.cancel()
 
-    unsubscribe = lock._subscribe(signal, cancel)
+    unsubscribe = lock._subscribe(lock._position.lost, cancel)
     while not task.done():
         try:
             # AnyIO would repeat its cancellation in every turn of the loop.
@@ -48,11 +51,14 @@ async def run_work(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, s
                 task.cancel()
         except asyncio.CancelledError as error:
             interruption = error
-            # Shielded work can finish before it is signalled.
-            lock._stop(0 if signal is lock._position.stopped else lock._position.context.settings.stop_timeout)
+            lock._stop()
             cancel()
     unsubscribe()
     sentinel.cancel()
     if interruption:
         raise interruption
+    if task.cancelled() or task.exception():
+        lock._position.jobs.has_failed = True
+    else:
+        await lock._await_jobs().wait_async()
     return task

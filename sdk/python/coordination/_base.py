@@ -70,11 +70,10 @@ class BaseClient:
         return core
 
     def _lock(self, name: str, ttl: float | None, lock_delay: float, wait: float = math.inf) -> Call[Position | None]:
-        queue = f"locks/{name}/" if wait == math.inf else ""
-        return self._core.hold(Acquisition(self._core.context, name, None, ttl, wait, lock_delay).run, queue)
+        return self._core.hold(Acquisition(self._core.context, name, None, ttl, wait, lock_delay).run)
 
     def _campaign(self, name: str, value: str, ttl: float | None, priority: int) -> Call[Position | None]:
-        return self._core.hold(Acquisition(self._core.context, name, value or "", ttl, priority=priority).run, f"elections/{name}/")
+        return self._core.hold(Acquisition(self._core.context, name, value or "", ttl, priority=priority).run)
 
     def _create_candidacy(
         self, name: str, work: object, value: str | None, ttl: float | None, priority: int, registration: BaseRegistration | None,

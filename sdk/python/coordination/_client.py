@@ -1,26 +1,20 @@
-import asyncio
 import inspect
 import math
-import sys
-import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from typing import TypeVar
 
+from ._awaited_threads import follow_threads
 from ._base import BaseClient, check_no_generator
 from ._cancellation import Cancellation
-from ._core import is_idle
 from ._errors import CancelledError, LockBusyError
 from ._greenlets import is_in_hub
-from ._jobs import JobScope, enter_scope, find_running_jobs
-from ._lock import Lock, create_lock, is_on_event_loop, wait_in
+from ._lock import Lock, acquire_async
 from ._pending import Pending, mark_async
 from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
 from ._recipes.position import Position
 from ._registration import Registration
-from ._signals import has_stop_handler, is_in_handler, is_interruption
-from ._thread import Call
 
 T = TypeVar("T")
 
@@ -36,7 +30,6 @@ class Client(BaseClient):
         if not (lock := self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay, cancel=cancel)):
             raise LockBusyError(f"{name} is still held after {wait} s")
         with lock, _stopping(lock, cancel):
-            lock._own(work, "with_lock")
             lock._check_can_start()
             result = _run(work, lock)
             lock._check_held()
@@ -52,7 +45,7 @@ class Client(BaseClient):
     @mark_async
     def lock_async(self, name: str, *, ttl: float | None = None) -> Pending[Lock]:
         """Like `lock`, for asyncio. `AsyncClient` has all methods in this form."""
-        return Pending(self._wrap_async(self._lock(name, ttl, 0), enter_scope()))
+        return Pending(acquire_async(self._lock(name, ttl, 0), self._wrap))
 
     def try_lock(
         self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
@@ -76,8 +69,7 @@ class Client(BaseClient):
         with suppress(CancelledError):
             core, candidacy = self._core, self._create_candidacy(name, work, value, ttl, priority, registration)
             while not candidacy.is_over:
-                with self._wrap(core.hold(candidacy.win, f"elections/{name}/").wait(cancel)) as leadership, _stopping(leadership, cancel):
-                    leadership._own(work, "run_as_leader")
+                with self._wrap(core.hold(candidacy.win).wait(cancel)) as leadership, _stopping(leadership, cancel):
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
                             _run(work, leadership)
@@ -85,6 +77,7 @@ class Client(BaseClient):
                         if registration:
                             leadership.wait_lost()
                     except Exception as error:
+                        leadership._stop()
                         if not (isinstance(error, CancelledError) and leadership.is_lost):
                             candidacy.report_failure()
 
@@ -98,7 +91,7 @@ class Client(BaseClient):
     @mark_async
     def campaign_async(self, name: str, value: str, *, ttl: float | None = None) -> Pending[Lock]:
         """Like `campaign`, for asyncio."""
-        return Pending(self._wrap_async(self._campaign(name, value, ttl, 0), enter_scope()))
+        return Pending(acquire_async(self._campaign(name, value, ttl, 0), self._wrap))
 
     def leader(self, name: str, *, cancel: Cancellation | None = None) -> Holder | None:
         """Returns the leader of an election, or None."""
@@ -138,17 +131,12 @@ class Client(BaseClient):
     def close(self) -> None:
         """Drains all instances, cancels all waits, and signals the work under all locks. A signal handler can call it.
 
-        It then waits up to `stop_timeout` for other threads to release their locks. It releases no lock whose work may still run.
+        It then waits up to `stop_timeout` for the scopes of other threads to end. It releases only the locks without a scope that the
+        caller has acquired itself, and only if no signal can have caused the close.
         """
-        has_other_tasks = is_on_event_loop() and asyncio.all_tasks() != {asyncio.current_task()}
-        is_caller_done = not (has_other_tasks or is_in_hub() or is_in_handler())
-
-        # As in release 0.3, a thread that ends normally releases its own locks, even if it leaves daemon threads behind.
-        is_normal = not (self._is_closed or is_interruption(sys.exc_info()[1]) or has_stop_handler())
-        self._is_closed, caller, own = True, threading.current_thread(), find_running_jobs()
+        self._is_closed = True
         with suppress(CancelledError):
-            closing = self._core.close(
-                caller, lambda one: is_caller_done and is_idle(one, caller, own, "pools" if is_normal and one.owner is caller else "all"))
+            closing = self._core.close(blocks_thread=True)
             if is_in_hub():
                 closing.begin()
             else:
@@ -160,12 +148,10 @@ class Client(BaseClient):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _wrap(self, position: Position | None, scope: JobScope | None = None) -> Lock:
+    def _wrap(self, position: Position | None) -> Lock:
         assert position is not None
-        return create_lock(Lock, self._core.loop, position, scope)
-
-    async def _wrap_async(self, call: Call[Position | None], scope: JobScope) -> Lock:
-        return self._wrap(await wait_in(scope, call), scope)
+        follow_threads(position.jobs)
+        return Lock(self._core.loop, position)
 
 
 def _run(work: Callable[[Lock], T], lock: Lock) -> T:
@@ -174,6 +160,8 @@ def _run(work: Callable[[Lock], T], lock: Lock) -> T:
         result.close()
         raise TypeError("the work is a coroutine, which would run after the release; use AsyncClient")
     check_no_generator(result)
+    if lock._position.jobs.has_tracked():
+        lock._await_jobs().wait()
     return result
 
 

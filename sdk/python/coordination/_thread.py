@@ -20,10 +20,6 @@ from ._uwsgi import is_before_unsafe_fork
 T = TypeVar("T")
 
 
-class OwnThread(threading.Thread):
-    """A thread that runs no code of the application."""
-
-
 class Loop(asyncio.SelectorEventLoop):
     """An event loop that a fork cannot disturb, and that works until the interpreter ends."""
 
@@ -66,7 +62,7 @@ class Loop(asyncio.SelectorEventLoop):
             except Exception as error:
                 result.set_exception(error)
 
-        start(OwnThread(target=run, name="coordination-lookup", daemon=True))
+        start(threading.Thread(target=run, name="coordination-lookup", daemon=True))
         return asyncio.wrap_future(result, loop=self)
 
     def post(self, callback: Callable[[], object]) -> bool:
@@ -124,8 +120,6 @@ class Call(Generic[T]):
     def __init__(self, loop: Loop, work: Callable[[], Awaitable[T]], discard: Callable[[T], object] | None = None) -> None:
         """:param discard: Runs on the loop for a result that the caller no longer takes."""
         self._loop, self.work, self._discard = loop, work, discard
-        #: Runs in the thread or task that waits.
-        self.on_begin: Callable[[], None] = lambda: None
         self._result: Future[T] = Future()
         self._task: asyncio.Future[T] | None = None
 
@@ -166,7 +160,6 @@ class Call(Generic[T]):
             self._result.set_exception(CancelledError("the call was cancelled, or the client was closed"))
 
     def begin(self) -> None:
-        self.on_begin()
         self._loop.calls.add(self)
         if not self._loop.post(self._start):
             self.reject()

@@ -13,7 +13,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     private string Endpoints => string.Join(',', cluster.Servers.Urls);
 
     [Theory, InlineData("sigterm"), InlineData("unreleased"), InlineData("loss"), InlineData("leader"), InlineData("cancellations")]
-    [InlineData("input"), InlineData("sizes"), InlineData("exec")]
+    [InlineData("input"), InlineData("sizes"), InlineData("tracked"), InlineData("untracked"), InlineData("exit"), InlineData("resigned")]
     public async Task A_case_passes_in_both_languages(string name)
     {
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
@@ -22,14 +22,8 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("fork"), InlineData("asyncio"), InlineData("threads"), InlineData("collected"), InlineData("frozen")]
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
-    [InlineData("shielded"), InlineData("batch"), InlineData("leftovers"), InlineData("tasks"), InlineData("join")]
-    [InlineData("shell"), InlineData("exit"), InlineData("handed"), InlineData("released"), InlineData("libraries"), InlineData("children")]
-    [InlineData("interrupted"), InlineData("cycle"), InlineData("watcher"), InlineData("wrapped"), InlineData("installed")]
-    [InlineData("daemons"), InlineData("late"), InlineData("descendants"), InlineData("callbacks"), InlineData("gevent")]
-    [InlineData("indirect"), InlineData("loops"), InlineData("mocks"), InlineData("success"), InlineData("pending")]
-    [InlineData("reraised"), InlineData("resigned"), InlineData("restart")]
-    [InlineData("status"), InlineData("autospec"), InlineData("scheduled"), InlineData("workers"), InlineData("idle")]
-    [InlineData("signalled"), InlineData("abandoned"), InlineData("pools"), InlineData("orphans")]
+    [InlineData("batch"), InlineData("tasks"), InlineData("join"), InlineData("restarted"), InlineData("timeouts"), InlineData("own")]
+    [InlineData("late"), InlineData("pending"), InlineData("reraised"), InlineData("restart"), InlineData("autospec")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio", "gevent", "uvloop");
@@ -38,8 +32,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
         Assert.True(run.Errors.Length == 0, run.Errors);
     }
 
-    [Theory, InlineData("resumed"), InlineData("resigned"), InlineData("children"), InlineData("leftovers"), InlineData("killed")]
-    [InlineData("exit"), InlineData("idle"), InlineData("executables"), InlineData("requests"), InlineData("signalled")]
+    [Theory, InlineData("resumed"), InlineData("children"), InlineData("unscoped"), InlineData("executables"), InlineData("requests")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 

@@ -1,4 +1,4 @@
-// Programs for release 0.3 resign by closing the client. That is safe only if the code that has led calls `close`, at its own end.
+// Programs for release 0.3 release by closing the client. That is safe only if the holder itself calls `close`, at its own end.
 const SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"];
 
 let hasHandledSignal = false;
@@ -28,12 +28,12 @@ export class Caller {
 }
 
 /** Returns whether the program has, or had, a handler for a signal that stops it. */
-export function handlesSignals(): boolean {
+function handlesSignals(): boolean {
   return hasHandledSignal || SIGNALS.some((signal) => process.listenerCount(signal) > 0);
 }
 
 /** `once` removes its listener before the program continues. */
-export function watchSignalHandlers(): void {
+function watchSignalHandlers(): void {
   if (!isListening) {
     isListening = true;
     process.on("removeListener", (event: unknown) => (hasHandledSignal ||= SIGNALS.includes(event as string)));

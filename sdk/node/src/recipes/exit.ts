@@ -1,41 +1,23 @@
-// After `process.exit`, no promise continues, but child processes do. Node cannot send a request then, so a small process does that.
-import { spawn, spawnSync } from "node:child_process";
+// After `process.exit`, no promise continues. Node cannot send a request then, so a small process does that.
+import { spawnSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { serialize } from "node:v8";
 import type { Context } from "../context.js";
 import type { Lock } from "./lock.js";
-import { background } from "./scope.js";
 
-/** It is text, because bundlers and coverage tools rewrite functions. It renews each lease until its processes have ended. */
-const PROGRAM = String.raw`
-process.title = "coordination-exit";
-const fs = require("node:fs");
-const { addresses, options, leases } = require("node:v8").deserialize(fs.readFileSync(0));
-const read = (pid, file) => { try { return fs.readFileSync("/proc/" + pid + "/" + file, "latin1"); } catch { return ""; } };
-const stat = (pid) => read(pid, "stat").split(") ").at(-1).split(" ");
-const runs = ({ child, marker, session }) => fs.readdirSync("/proc").filter(Number).some((pid) => {
-  const fields = stat(pid);
-  return Number(fields[3]) === session && fields[0] !== "Z" && (Number(pid) === child || read(pid, "environ").includes(marker));
-});
-async function send(method, path) {
-  for (const address of [...addresses]) {
+/** It is text, because bundlers and coverage tools rewrite functions. */
+const PROGRAM = `
+const { addresses, options, leases } = require("node:v8").deserialize(require("node:fs").readFileSync(0));
+leases.forEach(async (id) => {
+  for (const address of addresses) {
     const status = await new Promise((resolve) => {
-      const request = require(address.split(":")[0]).request(address + path, { ...options, method, agent: false });
+      const request = require(address.split(":")[0]).request(address + "/v1/sessions/" + id, { ...options, method: "DELETE" });
       request.on("response", (response) => resolve(response.resume().statusCode)).on("error", () => resolve(0));
       request.on("timeout", () => request.destroy()).end();
     });
-    if (status === 200) return true;
-    addresses.push(...addresses.splice(addresses.indexOf(address), 1));
+    if (status === 200) return;
   }
-}
-leases.forEach(async ({ id, ttlMs, jobs, hasOthers }) => {
-  for (let idle = 0, renewedAt = -ttlMs; jobs.length > 0 && idle < 2; idle = jobs.some(runs) ? 0 : idle + 1) {
-    const time = performance.now();
-    if (time - renewedAt > ttlMs / 3 && (await send("POST", "/v1/sessions/" + id + "/renew"))) renewedAt = time;
-    await new Promise((resolve) => setTimeout(resolve, 250));
-  }
-  if (!hasOthers) await send("DELETE", "/v1/sessions/" + id);
 });`;
 
 const handlers = new Set<() => void>();
@@ -50,37 +32,29 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
   }
 }
 
-/** Keeps the locks whose child processes still run, and releases the others if the client is closed. The remaining ones expire. */
+/** Releases the locks of a closed client, unless a child may still work under them. All others expire. */
 export function settleAtExit(context: Context, locks: Lock[]): void {
-  const held = locks.filter((lock) => lock.remainingMs > 0).map((lock) => ({ lock, ...lock.scope.findAtExit() }));
-  const kept = held.filter(({ jobs }) => jobs.length > 0);
-  const ended = held.filter(({ jobs, hasOthers }) => jobs.length === 0 && !hasOthers && context.closing.signal.aborted);
-  if (held.some(({ hasProcesses }) => hasProcesses)) {
+  const held = locks.filter((lock) => lock.remainingMs > 0);
+  const busy = new Set(held.filter((lock) => lock.jobs.outlivesExit || lock.hasChildren()));
+  if (busy.size > 0) {
     context.leases.disableCrashProof();
   }
 
-  const { http } = context;
-  const describe = (all: typeof held) => serialize({
-    addresses: http.endpoints.rank(),
-    options: { ...http.endpoints.tls, headers: http.createHeaders(), timeout: http.attemptTimeoutMs },
-    leases: all.map(({ lock: { position: { lease } }, jobs, hasOthers }) => ({ id: lease.id, ttlMs: lease.ttlMs, jobs, hasOthers })),
-  });
-  const options = { env: { ...process.env, NODE_OPTIONS: "" }, windowsHide: true };
-  const start = () => spawn(process.execPath, ["-e", PROGRAM], { ...options, detached: true, stdio: ["pipe", "ignore", "ignore"] });
-  const keep = () => {
-    const helper = process.platform === "linux" ? background(start) : undefined;
-    helper?.stdin.write(describe(kept));
-    return helper?.pid !== undefined;
-  };
+  const ended = context.closing.signal.aborted ? held.filter((lock) => !busy.has(lock)) : [];
+  busy.forEach(({ key }) => context.warnNow(`${key} is left to expire while a child still runs; wait for it before process.exit`));
+  for (const { key } of ended.length === 0 || tryRun(() => release(context, ended)) ? [] : ended) {
+    context.warnNow(`${key} is left to expire; release it before process.exit`);
+  }
+}
 
-  // It waits, because the end of a container's main process also ends its other processes.
-  const timeout = Math.ceil(2 * http.attemptTimeoutMs);
-  const release = () => spawnSync(process.execPath, ["-e", PROGRAM], { ...options, input: describe(ended), timeout }).status === 0;
-  const failures = [
-    ...(kept.length === 0 || tryRun(keep) ? [] : kept.map(({ lock }) => `${lock.key} is left to expire while its child process works`)),
-    ...(ended.length === 0 || tryRun(release) ? [] : ended.map(({ lock }) => `${lock.key} is left to expire`)),
-  ];
-  failures.forEach((failure) => context.warnNow(`${failure}, because coordination-exit could not run; release it before process.exit`));
+function release({ http }: Context, locks: Lock[]): boolean {
+  const input = serialize({
+    addresses: http.endpoints.rank(),
+    options: { ...http.endpoints.tls, headers: http.createHeaders(), timeout: http.attemptTimeoutMs, agent: false },
+    leases: locks.map((lock) => lock.position.lease.id),
+  });
+  const options = { env: { ...process.env, NODE_OPTIONS: "" }, windowsHide: true, timeout: Math.ceil(2 * http.attemptTimeoutMs) };
+  return spawnSync(process.execPath, ["-e", PROGRAM], { ...options, input }).status === 0;
 }
 
 function tryRun(helper: () => boolean): boolean {

@@ -1,14 +1,14 @@
-import { Socket } from "node:net";
-import { clearInterval, setImmediate, setInterval } from "node:timers";
+import { setImmediate } from "node:timers";
 import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
-import { type Caller, handlesSignals, watchSignalHandlers } from "./caller.js";
+import type { Caller } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
 import { Lock } from "./lock.js";
 
-const IDLE_CHECK_MS = 50;
+/** `close` waits this long for a lock without a scope. Its holder may never call `release`. */
+const GRACE_MS = 100;
 
 /** The locks and waits of a client, and the rule for closing it: nothing is released while its work may still run. */
 export class Holds {
@@ -19,10 +19,9 @@ export class Holds {
 
   constructor(readonly context: Context) {}
 
-  async acquire(acquisition: Acquisition, signal: AbortSignal | undefined): Promise<Lock | null> {
+  async acquire(acquisition: Acquisition, signal: AbortSignal | undefined, caller?: Caller): Promise<Lock | null> {
     const [closing, letExit] = [this.context.closing.signal, this.context.retain()];
     this.#waits++;
-    watchSignalHandlers();
     try {
       const position = await (signal ? withAny([signal, closing], (any) => acquisition.run(any)) : acquisition.run(closing));
       if (!position || closing.aborted) {
@@ -38,6 +37,7 @@ export class Holds {
 
         this.#changed.notify();
       });
+      lock.caller = caller;
       if (this.#locks.add(lock).size === 1) {
         setExitHandler(this.#onExit, true);
       }
@@ -50,7 +50,7 @@ export class Holds {
     }
   }
 
-  /** Signals all work, and waits for it until the stop timeout. The connection closes after the last release. */
+  /** Signals all work, and waits for scopes until the stop timeout. The connection closes after the last release. */
   async close(caller: Caller): Promise<void> {
     const { context } = this;
     this.#locks.forEach((lock) => lock.stop(context.closing.signal.reason));
@@ -71,35 +71,13 @@ export class Holds {
 
     const released = this.#changed.until(() => this.#locks.size + this.#waits === 0);
     const closed = released.finally(() => process.off("beforeExit", resume).off("beforeExit", releaseAll)).then(() => context.close());
-    const timely = within(context.stopTimeoutMs, released);
-
-    // An idle server has no work that could release a lock. Its locks stay held, and the program can continue to its exit.
-    let idleChecks = 0;
-    const check = setInterval(() => {
-      idleChecks = [...this.#locks].every((lock) => !lock.isScoped) && this.#locks.size > 0 && isOnlyListening() ? idleChecks + 1 : 0;
-      void (idleChecks > 1 && onEmpty());
-    }, IDLE_CHECK_MS).unref();
-    const ended = timely.then((isReleased) => (isReleased ? closed : this.#reportOverdue()));
-    const isEarly = await Promise.race([empty.then(() => true), ended]).finally(() => clearInterval(check));
-
-    // A handler can end the process by raising its signal again. No code of the client runs then.
-    for (const lock of isEarly && handlesSignals() ? this.#locks : []) {
-      context.warnNow(`${lock.key} stays held after the close, and expires if a signal ends the process; release it before the close`);
+    const isSettled = () => this.#waits === 0 && ![...this.#locks].some((lock) => lock.isScoped);
+    const settled = context.retaining(within(GRACE_MS, released)).then(() => this.#changed.until(isSettled));
+    await Promise.race([empty, within(context.stopTimeoutMs, settled)]);
+    for (const { isScoped, key } of this.#locks) {
+      context.warnNow(`${key} stays held after the close, until ${isScoped ? "its work ends" : "you release it, or the process ends"}`);
     }
-  }
 
-  #reportOverdue(): void {
-    const outcome = "it stays held until its work releases it, or the process ends";
-    for (const lock of this.#locks) {
-      this.context.warnNow(`${lock.key} was not released within ${this.context.stopTimeoutMs} ms after the client was closed; ${outcome}`);
-    }
+    await (this.#locks.size + this.#waits === 0 ? closed : undefined);
   }
-}
-
-/** Returns whether the process has no timer, connection, request or child, apart from its output and an input that it does not read. */
-function isOnlyListening(): boolean {
-  const unread = process.stdin.readableFlowing === null ? [process.stdin] : [];
-  const streams = [process.stdout, process.stderr, ...unread].filter((stream) => stream instanceof Socket);
-  const others = process.getActiveResourcesInfo().filter((kind) => kind !== "TCPServerWrap");
-  return others.length <= streams.length && others.every((kind) => kind === "PipeWrap" || kind === "TTYWrap");
 }

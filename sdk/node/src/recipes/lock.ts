@@ -1,8 +1,12 @@
+import type { ChildProcess } from "node:child_process";
+import type { Worker } from "node:worker_threads";
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController } from "../signals.js";
+import { after } from "../time.js";
 import type { Caller } from "./caller.js";
+import { watchChildren } from "./children.js";
+import { type Job, Jobs } from "./jobs.js";
 import type { Position } from "./position.js";
-import { Scope } from "./scope.js";
 
 const RELEASED = new CoordinationError("the lock was released");
 
@@ -14,10 +18,10 @@ export class Lock implements AsyncDisposable {
   /** The holder's key in the store. */
   readonly key: string;
 
-  /** @internal Whether a scope will release it when its work has ended. */
+  /** @internal Whether its release is certain: it has a scope, or `release` was called. */
   isScoped = false;
 
-  /** @internal The code that has campaigned for this leadership. */
+  /** @internal The function that has acquired it. */
   caller: Caller | undefined;
 
   /** @internal */
@@ -30,7 +34,10 @@ export class Lock implements AsyncDisposable {
   readonly position: Position;
 
   /** @internal */
-  readonly scope = new Scope();
+  readonly jobs = new Jobs();
+
+  /** @internal Whether a process or worker thread runs that has started while it was held. */
+  readonly hasChildren = watchChildren();
 
   readonly #onEnd: () => void;
   readonly #letExit: () => void;
@@ -86,26 +93,28 @@ export class Lock implements AsyncDisposable {
     }
   }
 
+  /** Keeps the lock until a job has ended, even if your function ends earlier. Use the result instead of the argument. */
+  track<T extends ChildProcess | Worker>(job: T): T;
+  track<T>(job: PromiseLike<T>): Promise<T>;
+  track(job: Job): Job {
+    return this.jobs.track(job);
+  }
+
   /**
    * Releases the lock, or resigns. Call it also after a loss. It never rejects: without a response, the lock expires.
-   * It first waits for the child processes that were killed while it was held, and for their descendants.
+   * It first aborts the signal, and waits for the tracked jobs.
    */
   release(): Promise<void> {
-    return this.releaseAfterJobs(!this.isLost);
+    this.position.check();
+    this.isScoped = true;
+    this.stop(RELEASED);
+    return (this.#releasing ??= this.position.context.retaining(this.#release()));
   }
 
   /** `await using` reads this when its scope begins. */
   get [Symbol.asyncDispose](): () => Promise<void> {
     this.isScoped = true;
-    this.scope.enter();
     return () => this.release();
-  }
-
-  /** @internal See `Scope.close`. */
-  releaseAfterJobs(isDone: boolean): Promise<void> {
-    this.position.check();
-    this.stop(RELEASED);
-    return (this.#releasing ??= this.position.context.retaining(this.#release(isDone)));
   }
 
   /** @internal Signals the work. The lock stays held. */
@@ -113,19 +122,20 @@ export class Lock implements AsyncDisposable {
     this.#stopped ??= { reason };
     this.#abort();
     this.#letExit();
-    if (reason !== RELEASED) {
-      this.scope.end(this.loss ? "lost" : "stopped");
-    }
   }
 
   #abort(): void {
     if (this.#stop?.signal.aborted === false) {
-      this.scope.signal(() => this.#stop!.abort(this.#stopped!.reason));
+      this.jobs.signal(() => this.#stop!.abort(this.#stopped!.reason));
     }
   }
 
-  async #release(isDone: boolean): Promise<void> {
-    await this.scope.close(this.position, isDone);
+  async #release(): Promise<void> {
+    const { jobs, key, position: { context } } = this;
+    const warn = () => context.warn(`the release of ${key} waits for ${jobs.names.join(", ")}`);
+    const stopTimer = jobs.names.length > 0 ? after(context.stopTimeoutMs, warn) : undefined;
+    await jobs.close();
+    stopTimer?.();
     this.position.check();
     this.position.onLoss = undefined;
     for (const step of this.beforeRelease) {
@@ -142,7 +152,7 @@ export class Lock implements AsyncDisposable {
 
     // A callback that throws must not interrupt the session, or the other callbacks.
     this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => callback(loss)));
-    if (!this.isScoped && !this.#releasing) {
+    if (!this.isScoped) {
       queueMicrotask(this.#onEnd);
     }
   }

@@ -30,10 +30,8 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
       throw lock.signal.reason;
     }
 
-    const result = checkResult(await lock.scope.run(() => work(lock)));
-
-    // The lock can also be lost while the release waits for a child process.
-    await lock.releaseAfterJobs(false);
+    const result = await finish(lock, work);
+    await lock.release();
     if (lock.loss) {
       throw lock.loss;
     }
@@ -43,7 +41,7 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
     throw lock.loss && isCausedBy(lock.signal, error) ? lock.loss : error;
   } finally {
     unsubscribe();
-    await lock.releaseAfterJobs(false);
+    await lock.release();
   }
 }
 
@@ -59,7 +57,7 @@ export async function runAsLeader(
     await registration?.announce(leadership);
     try {
       if (!state.isDone && !leadership.isLost) {
-        checkResult(await work(leadership));
+        await finish(leadership, work);
         state.isDone = !leadership.isLost;
       }
     } catch (error) {
@@ -86,8 +84,6 @@ export async function runAsLeader(
         throw error;
       }
 
-      // Work that has returned is not done if its child processes have lost the leadership.
-      state.isDone &&= registration !== undefined;
       if (!state.hasWarned) {
         state.hasWarned = true;
         context.warn(`the election ${name}, or the work of its leader, failed and is retried`, error);
@@ -98,11 +94,14 @@ export async function runAsLeader(
   }
 }
 
-function checkResult<T>(result: T): T {
+/** Runs the function, and waits for its jobs. They are signalled only if it fails. */
+async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
+  const result = await work(lock);
   if (types.isGeneratorObject(result)) {
     throw new TypeError("the work is a generator, which would run after the release; return an array instead");
   }
 
+  await lock.jobs.untilEnded();
   return result;
 }
 

@@ -2,16 +2,31 @@ import asyncio
 import math
 import threading
 from collections.abc import Awaitable, Callable
+from typing import NamedTuple
 
 from .._cancellation import Cancellation
 from .._connection.store import is_created_at, remove
-from .._jobs import Job
+from .._errors import log
+from .._jobs import Jobs
 from .._session.leases import Lease
 from .._session.messages import Acquire
 from .._session.tickets import Ticket
 from .._tasks import Condition, spawn, within
 from .._time import now
 from .context import Context
+
+_CHECK_SECONDS = 0.05
+
+
+class Owner(NamedTuple):
+    """The thread, and the task on it, that runs the work of a lock."""
+
+    thread: threading.Thread
+    task: object
+
+    @staticmethod
+    def current() -> "Owner":
+        return Owner(threading.current_thread(), asyncio.current_task() if asyncio._get_running_loop() else None)
 
 
 class Position:
@@ -28,23 +43,18 @@ class Position:
         #: Cancelled when the work must stop.
         self.stopped = Cancellation()
         self.is_handover_requested = False
-        #: Whether a scope will release it when its work has ended.
+        #: Whether its release is certain: it has a scope, or `release` was called.
         self.is_scoped = False
-        #: Whether the application has released it. The key stays until its jobs have ended.
-        self.is_released = False
-        #: Whether `with_lock` or `run_as_leader` runs its work.
-        self.has_runner = False
-        self.find_jobs: Callable[[], list[Job]] = list
-        #: The installed packages that count as the application.
-        self.packages = {""}
-        #: The thread that runs the work.
-        self.owner: threading.Thread | None = None
+        self.jobs = Jobs()
+        self.owner: Owner | None = None
+        #: It ends with `leaving`, which begins after the jobs.
+        self.releasing: asyncio.Task[None] | None = None
         #: The delay marker that this holder has written.
         self.marker: str | None = None
         self.before_release: list[Awaitable[object]] = []
         self.on_end: Callable[[], None] = lambda: None
         self.leaving: asyncio.Task[None] | None = None
-        self.queue, self._spare_ttl = acquire["queue"], spare_ttl
+        self._queue, self._spare_ttl = acquire["queue"], spare_ttl
         self.ticket.on_change = lease.on_end = self.check
 
     def has_ended(self) -> bool:
@@ -79,6 +89,22 @@ class Position:
             if not self.is_scoped:
                 self.on_end()
 
+    async def await_jobs(self, find: Callable[[], object]) -> None:
+        """Waits until no job is found, without a time limit. The code that awaits a job can track the next one, so it checks twice."""
+        began = now()
+        while find():
+            while find():
+                await asyncio.sleep(min((now() - began) / 4, _CHECK_SECONDS))
+            await asyncio.sleep(_CHECK_SECONDS / 10)
+
+    def release(self) -> "asyncio.Task[None]":
+        """Signals the work, and deletes the key when the jobs have ended."""
+        if not self.releasing:
+            self.is_scoped, self.owner = True, None
+            self.stop()
+            self.releasing = spawn(self._release())
+        return self.releasing
+
     def leave(self) -> "asyncio.Future[None]":
         """Deletes the key. It never fails, and cannot be cancelled."""
         if not self.leaving:
@@ -86,6 +112,15 @@ class Position:
             self.leaving = spawn(self._leave())
             self.stop()
         return asyncio.shield(self.leaving)
+
+    async def _release(self) -> None:
+        jobs = self.jobs
+        if jobs.find_running() and not await within(self.context.settings.stop_timeout, ended := spawn(self.await_jobs(jobs.find_running))):
+            log.warning("The release of %s waits for %s.", self.ticket.key, ", ".join(sorted({job.name for job in jobs.find_running()})))
+            await ended
+        jobs.state = "released"
+        await self.await_jobs(jobs.find_running)
+        await self.leave()
 
     async def _leave(self) -> None:
         context, ticket, is_in_time = self.context, self.ticket, True
@@ -98,7 +133,7 @@ class Position:
             is_in_time = await self.changed.until(lambda: ticket.end, context.patience)
         context.session.change().tickets.forget(ticket)
         if self._spare_ttl and not self.loss and not ticket.may_arrive_late and ticket.end in ("released", "busy"):
-            context.leases.add_spare(self.lease, self._spare_ttl, self.queue)
+            context.leases.add_spare(self.lease, self._spare_ttl, self._queue)
         else:
             await within(context.patience if is_in_time else 0, context.leases.revoke(self.lease))
         self.on_end()

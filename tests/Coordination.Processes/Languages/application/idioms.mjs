@@ -1,15 +1,13 @@
 // The ways in which Node programs use the client. The arguments are the name of a case and the endpoints.
-import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { createRequire as requireFrom } from "node:module";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { kill as importedKill } from "node:process";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
-import { background, Client, LockBusyError, LockLostError } from "coordination-client";
+import { Client, LockBusyError, LockLostError } from "coordination-client";
 
 const [name, endpoints] = [`node-${process.argv[2]}`, process.argv[3]];
 const warnings = [];
@@ -73,9 +71,10 @@ await {
   async resigned() {
     // Programs for release 0.3 resign by closing the client.
     const own = new Client({ endpoints });
-    await own.campaign(name, "me");
+    await Promise.all([own.campaign(name, "me"), own.lock(name), own.tryLock(`${name}-2`)]);
     await own.close();
     equal(await other.leader(name), null);
+    await Promise.all([name, `${name}-2`].map(async (one) => (await other.tryLock(one)).release()));
 
     // A timeout can end this function while the one that has campaigned still works.
     const second = new Client({ endpoints, stopTimeoutMs: 50, onWarning: () => {} });
@@ -91,7 +90,7 @@ await {
     ]) {
       await runProgram(`
         import { createServer } from "node:net";
-        const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000, stopTimeoutMs: 200 });
+        const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000, stopTimeoutMs: 600_000 });
         ${before};
         await client.campaign("${name}", "me");
         await (async () => void (await client.close()))();
@@ -120,82 +119,23 @@ await {
       await held.release();
     }
   },
-  async exec() {
-    // The environment of a process is empty while it loads a program. This one does nothing else.
-    const entry = requireFrom(import.meta.url).resolve("coordination-client");
-    const { createMarker, findDescendants } = requireFrom(entry)("./recipes/descendants.js");
-    const loop = 'exec sh -c "$0" "$0"';
-    const child = spawn("sh", ["-c", loop, loop], { env: { ...process.env, [createMarker()]: "1" } });
-    const missed = Array.from({ length: 500 }, () => findDescendants([child.pid])).filter((found) => found.length === 0);
-    child.kill();
-    equal(missed.length, 0);
-  },
-  async signalled() {
-    // All ways to signal a child follow one rule. This child ignores the signals, and works until its connection closes.
-    const start = () => spawn(`trap "" TERM INT HUP; ${script()}`, { shell: true, detached: true });
-    for (const send of [
-      (child, signal) => child.kill(signal), ({ pid }, signal) => process.kill(pid, signal),
-      ({ pid }, signal) => process.kill(-pid, signal), ({ pid }, signal) => importedKill(`${pid}`, signal),
-    ]) {
-      for (const signal of [undefined, "SIGINT", 15, 0, "SIGHUP"]) {
-        const lock = await client.lock(name);
-        const [child, connection] = [start(), await connected()];
-        send(child, signal);
-        if (signal === 0 || signal === "SIGHUP") {
-          await lock.release();
-          connection.end();
-        } else {
-          await assertHeldUntil(lock.release(), () => connection.end());
-        }
-      }
-    }
-
-    // Only `child.kill` accepts a name in lower case.
-    let lock = await client.lock(name);
-    const [child, first] = [start(), await connected()];
-    child.kill("sigterm");
-    await assertHeldUntil(lock.release(), () => first.end());
-
-    // A process group can outlive the child.
-    lock = await client.lock(name);
-    const shell = spawn(`trap "" TERM; (${script()}) &`, { shell: true, detached: true });
-    const [second] = await Promise.all([connected(), once(shell, "exit")]);
-    process.kill(-shell.pid);
-    await assertHeldUntil(lock.release(), () => second.end());
-
-    // A program signals its own process group, which contains its child.
-    for (const group of ["0", "-process.pid"]) {
-      const program = `
-        import { spawn } from "node:child_process";
-        import { once } from "node:events";
-        import { Client } from "coordination-client";
-        const client = new Client({ endpoints: "${endpoints}", onWarning: () => {} });
-        const lock = await client.lock("${name}");
-        await once(spawn(${JSON.stringify(`trap "" TERM; echo; ${script()}`)}, { shell: true }).stdout, "data");
-        process.on("SIGTERM", () => {}).kill(${group});
-        await lock.release();
-        await client.close();`;
-      const leader = spawn(process.execPath, ["--input-type=module", "-e", program], { detached: true, stdio: "inherit" });
-      const [exited, connection] = [once(leader, "exit"), await connected()];
-      await assertHeldUntil(exited, () => connection.end());
-    }
-  },
-  async idle() {
-    // A server that only listens has no work to wait for. The lock stays held until the exit.
-    const own = new Client({ endpoints, stopTimeoutMs: 5000, onWarning: (warning) => warnings.push(warning.message) });
-    const lock = await own.lock(name);
+  async unscoped() {
+    // Its holder may never release it, so the close does not wait for the timeout.
+    const own = new Client({ endpoints, stopTimeoutMs: 600_000, onWarning: (warning) => warnings.push(warning.message) });
+    const [lock, timer] = [await (async () => await own.lock(name))(), setInterval(() => {}, 1000)];
     await own.close();
-    deepEqual([warnings, await other.tryLock(name)], [[], null]);
+    clearInterval(timer);
+    deepEqual([warnings.length, await other.tryLock(name)], [1, null]);
     await lock.release();
   },
   async resumed() {
     // Only the close remains, so the event loop becomes empty. The work continues after that.
     server.unref();
-    const own = new Client({ endpoints });
-    const lock = await own.lock(name);
-    await own.close();
-    equal(await other.tryLock(name, { waitMs: 500 }), null);
-    await lock.release();
+    const own = new Client({ endpoints, onWarning: () => {} });
+    await using(await own.lock(name), async () => {
+      await own.close();
+      equal(await other.tryLock(name, { waitMs: 500 }), null);
+    });
   },
   async children() {
     const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
@@ -206,7 +146,7 @@ await {
     };
     for (const start of [
       (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
-      async (own) => using(await own.lock(name), (lock) => Promise.race([promisify(exec)(script()), stopped(lock)])),
+      (own) => own.withLock(name, (lock) => Promise.race([lock.track(promisify(exec)(script())), stopped(lock)])),
     ]) {
       const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: (warning) => warnings.push(warning.message) });
       const [call, child] = [start(own).catch(() => {}), await connected()];
@@ -214,7 +154,7 @@ await {
       await assertHeldUntil(call, () => child.end());
     }
 
-    ok(warnings.some((warning) => /waits for the process sh .*background/.test(warning)));
+    ok(warnings.some((warning) => /waits for the process sh/.test(warning)));
 
     // After a loss, the client terminates what the killed shell has left, and the next work follows its end.
     const drain = ({ signal }) => new Promise((end) => spawn(script(), { shell: true, signal }).on("error", () => {}).on("close", end));
@@ -225,39 +165,12 @@ await {
     });
     deepEqual(counts, [0, 0, 0]);
 
-    // It does the same at a stop, also for a child that the work kills later.
-    const killLater = async (leadership) => {
-      const child = spawn(script(), { shell: true });
-      await stopped(leadership);
-      child.kill();
-      await once(child, "close");
-    };
-    for (const work of [run, drain, killLater]) {
+    // It does the same at a stop.
+    for (const work of [run, drain]) {
       const stop = new AbortController();
       await Promise.all([client.runAsLeader(name, work, { signal: stop.signal }), connected().then(() => stop.abort())]);
       equal(await other.leader(name), null);
     }
-  },
-  async killed() {
-    // A lock without a scope waits for killed children, wherever it was acquired.
-    const acquire = async () => (await 0, client.lock(name));
-    for (const [command, kill] of [
-      [script(), (child) => child.kill()], [`trap "" TERM; ${script()}`, (child) => child.kill()],
-      [script(), (child) => (process.kill(child.pid), once(child, "exit"))],
-    ]) {
-      const lock = await acquire();
-      const [child, connection] = [spawn(command, { shell: true }), await connected()];
-      await kill(child);
-      await assertHeldUntil(lock.release(), () => connection.end());
-    }
-
-    const lock = await acquire();
-    const [unrelated, optedOut] = [spawn("cat"), background(() => spawn(script(), { shell: true }))];
-    const connection = await connected();
-    optedOut.kill();
-    await client.close();
-    await lock.release();
-    [unrelated.stdin, connection].forEach((stream) => stream.end());
   },
   async exit() {
     const sessionDirectory = mkdtempSync(`${tmpdir()}/sessions-`);
@@ -271,18 +184,18 @@ await {
         process.exit();`;
       return promisify(execFile)(process.execPath, ["--input-type=module", "-e", program]);
     };
-    await exit("await client.lock(name); await client.close()");
+    await exit("process.on('SIGTERM', () => {}); await client.lock(name); await client.close()");
     await (await other.tryLock(name)).release();
 
-    // The child outlives the program and the TTL.
-    const work = `async () => process.exit(void spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }))`;
-    const [connection] = await Promise.all([connected(), exit(`await client.withLock(name, ${work}, { ttlMs: 2000 })`)]);
+    // The child outlives the program, so neither the exit nor a restart ends the lock.
+    const child = `spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" })`;
+    const work = `async () => process.exit(void [${child}, await client.close()])`;
+    const [connection] = await Promise.all([connected(), exit(`await client.withLock(name, ${work}, { ttlMs: 600_000 })`)]);
     const restarted = new Client(options);
-    equal(await restarted.tryLock(name, { waitMs: 2700 }), null);
+    equal(await restarted.tryLock(name, { waitMs: 300 }), null);
     await restarted.close();
     rmSync(sessionDirectory, { recursive: true, force: true });
     connection.end();
-    await (await other.tryLock(name, { waitMs: 10_000 })).release();
   },
   async executables() {
     const folder = mkdtempSync(`${tmpdir()}/node-`);
@@ -292,12 +205,12 @@ await {
         import { Client } from "coordination-client";
         const client = new Client({ endpoints: "${endpoints}" });
         ${before};
-        await client.lock("${name}-${lock}");
+        await (async () => await client.lock("${name}-${lock}"))();
         await client.close();
         ${after};`;
       return (await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program]).catch((failure) => failure)).stderr;
     };
-    equal(await run("versioned", `process.execPath = "${folder}/node-20"`), "");
+    doesNotMatch(await run("versioned", `process.execPath = "${folder}/node-20"`), /expire/);
     await (await other.tryLock(`${name}-versioned`)).release();
     rmSync(folder, { recursive: true });
 
@@ -306,31 +219,47 @@ await {
     match(await run("missing", `process.execPath = "${folder}/node"`), /missing.* is left to expire/);
     match(await run("raised", "process.once('SIGINT', () => {})", "process.kill(process.pid, 'SIGKILL')"), /raised.* stays held/);
   },
-  async leftovers() {
-    let started, finish;
-    for (const work of [
-      () => [spawn("cat", { detached: true }), (child) => child.stdin.end()],
-      () => [new Worker("setInterval(() => {}, 1000)", { eval: true }), (worker) => worker.terminate()],
+  async tracked() {
+    // Each kind of job keeps the lock, after each kind of end. Only a success lets it finish without a signal.
+    const ends = [
+      [(work) => client.withLock(name, work), false], [(work) => client.withLock(name, (lock) => JSON.parse(work(lock))), true],
+      [async (work) => using(await client.lock(name), work), true],
+    ];
+    for (const [start, finish] of [
+      [() => spawn("cat"), (child) => child.stdin.end()], [() => once(server, "paid"), () => server.emit("paid")],
+      [() => new Worker("setInterval(() => {}, 1000)", { eval: true }), (worker) => worker.terminate()],
     ]) {
-      const { call } = await new Promise((resolve) => {
-        const own = client.withLock(name, () => void (([started, finish] = work()), resolve({ call: own })));
-      });
-      await assertHeldUntil(call, () => finish(started));
+      for (const [run, isSignalled] of ends) {
+        const { call, lock, job } = await new Promise((resolve) => {
+          const own = run((held) => void resolve({ call: own, lock: held, job: held.track(start()) }));
+        });
+        await assertHeldUntil(call, () => (equal(lock.signal.aborted, isSignalled), finish(job)));
+        throws(() => lock.track(Promise.resolve()), /already released/);
+      }
     }
 
-    const children = [await client.withLock(name, () => background(() => spawn("cat")))];
-    await client.withLock(name, () => children[children.push(spawn("cat")) - 1].unref());
-    await rejects(client.withLock(name, () => promisify(execFile)("./missing")), /ENOENT/);
-
-    // A program for release 0.3 can start a server under a lock.
-    children.push(await using(await client.lock(name), () => spawn("cat")));
-    await (await other.tryLock(name)).release();
-    children.forEach((child) => child.stdin.end());
+    // The code that awaits a job can track the next one.
+    const attempts = [];
+    await client.withLock(name, (lock) => void (async () => {
+      while (attempts.push(await lock.track(other.tryLock(name, { waitMs: 100 }))) < 2);
+    })());
+    deepEqual(attempts, [null, null]);
+    await rejects(client.withLock(name, (lock) => lock.track(() => 1)), /track needs/);
+    await rejects(client.withLock(name, (lock) => once(lock.track(spawn("./missing")), "exit")), /ENOENT/);
+  },
+  async untracked() {
+    // As in release 0.3, what the holder only starts or kills does not keep the lock.
+    const start = () => spawn(`trap "" TERM; ${script()}`, { shell: true });
+    const [connection, child] = await Promise.all([connected(), client.withLock(name, start)]);
+    const lock = await other.tryLock(name);
+    ok(child.kill() && !lock.signal.aborted);
+    await lock.release();
+    connection.end();
   },
   async loss() {
     await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);
     const leaveChild = (lock) => {
-      spawn("cat", { stdio: ["pipe", "ignore", "ignore"] }).on("spawn", function () {
+      lock.track(spawn("cat", { stdio: ["pipe", "ignore", "ignore"] })).on("spawn", function () {
         lock.onLost(() => this.stdin.end());
         void remove(lock);
       });

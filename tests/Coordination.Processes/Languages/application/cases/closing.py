@@ -1,7 +1,6 @@
 """Signals, closing the client, and the exit of the process."""
 
 import asyncio
-import multiprocessing
 import os
 import signal
 import subprocess
@@ -12,7 +11,7 @@ from unittest import mock
 
 from coordination import Client
 
-from .common import assert_released, client, endpoints, is_held, name, other
+from .common import client, endpoints, name, other
 
 
 def case_sigterm():
@@ -25,101 +24,86 @@ def case_sigterm():
 
 
 def case_unreleased():
-    lock, finish = client.lock(name), threading.Event()
-    signal.signal(signal.SIGTERM, lambda *_: client.close())
-    signal.raise_signal(signal.SIGTERM)
-    assert is_held() and lock.is_lost and lock.remaining > 0
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    lock.release()
+    """A lock without a scope stays held if a signal, or other code than its holder, closes the client."""
+    def handle_once(*_):
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        own.close()
 
-    # A close by the holder's own code does not wait for daemon threads, unless an exception has interrupted that code.
-    for is_interrupted in (False, True):
-        with suppress(KeyError), Client(endpoints, stop_timeout=0.2) as own:
-            lock = own.lock(name)
-            threading.Thread(target=finish.wait, daemon=True).start()
-            if is_interrupted:
-                raise KeyError
-        assert is_held() == is_interrupted
-    assert lock.remaining > 0
-    finish.set()
-    assert_released()
+    def send(handler):
+        signal.signal(signal.SIGTERM, handler)
+        signal.raise_signal(signal.SIGTERM)
+
+    def wake():
+        send(lambda *_: None)
+        own.close()
+
+    def interrupt():
+        with suppress(KeyboardInterrupt), own:
+            raise KeyboardInterrupt
+
+    def in_thread():
+        (thread := threading.Thread(target=own.close)).start()
+        thread.join()
+
+    for close in (lambda: send(lambda *_: own.close()), lambda: send(handle_once), wake, interrupt, in_thread):
+        # The close must not wait for the timeout.
+        lock = (own := Client(endpoints, stop_timeout=600)).lock(name)
+        close()
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        assert not other.try_lock(name, wait=0.1) and lock.is_lost and lock.remaining > 0, close
+        lock.release()
+
+
+def case_own():
+    """Programs for release 0.3 release their locks by closing the client."""
+    async def in_task():
+        with Client(endpoints) as own:
+            await asyncio.wait_for(own.lock_async(name), 60)
+
+    with suppress(KeyError), Client(endpoints) as own:
+        own.lock(name)
+        own.campaign(name, "me")
+        threading.Thread(target=threading.Event().wait, daemon=True).start()
+        raise KeyError
+    assert other.leader(name) is None
+    other.try_lock(name).release()
+    asyncio.run(in_task())
+    other.try_lock(name).release()
 
 
 def case_exit():
-    """The exit waits for a child that keeps a lock, but not for one that the exit itself ends."""
+    """The exit releases the locks of a closed client, unless a child process or the holder's thread can still work."""
     program = """
-import atexit, subprocess, sys
-atexit.register(lambda: stopped.kill())
+import signal, subprocess, sys, threading
 from coordination import Client
-def start(_):
-    global stopped, piped
-    stopped = subprocess.Popen(["sleep", "100"])
-    piped = subprocess.Popen("cat", stdin=subprocess.PIPE), subprocess.Popen("yes", stdout=subprocess.PIPE)
-    subprocess.Popen(["sh", "-c", "echo; exec cat"])
-with Client(sys.argv[2], stop_timeout=0) as client:
-    client.with_lock(sys.argv[1], start)
-"""
-    in_daemon = """
-import subprocess, sys, threading
-from coordination import Client
-def work(lock):
-    subprocess.Popen(["sh", "-c", "echo; exec cat"])
-    started.set()
-    lock.wait_lost()
-started = threading.Event()
-threading.Thread(target=Client(sys.argv[2]).with_lock, args=(sys.argv[1], work), daemon=True).start()
-started.wait()
-"""
-    for process in map(start, (program, in_daemon)):
-        with process:
-            assert is_held() and process.poll() is None
-            process.stdin.close()
-            assert process.wait(20) == 0
-        other.try_lock(name).release()
-
-    def fail():
-        os.close(writer)
-        with suppress(KeyError), client, client.lock(name):
-            subprocess.Popen("cat", stdin=reader)
-            os.write(started[1], b"x")
-            raise KeyError
-
-    # A worker of multiprocessing exits without atexit.
-    (reader, writer), started = os.pipe(), os.pipe()
-    (worker := multiprocessing.get_context("fork").Process(target=fail)).start()
-    os.read(started[0], 1)
-    assert is_held() and worker.is_alive()
-    os.close(writer)
-    worker.join()
-    other.try_lock(name).release()
-
-
-def case_daemons():
-    """Programs for release 0.3 leave daemon threads behind after an exception, and at SIGTERM."""
-    with suppress(KeyError), client.lock(name):
-        (thread := threading.Thread(target=threading.Event().wait, daemon=True)).start()
-        thread.join(0)
-        raise KeyError
-    other.try_lock(name).release()
-    program = """
-import signal, sys, threading
-from coordination import Client
-client = Client(sys.argv[2])
+client = Client(sys.argv[2], ttl=60)
 signal.signal(signal.SIGTERM, lambda *_: (client.close(), sys.exit()))
-client.campaign(sys.argv[1], "me")
-threading.Thread(target=threading.Event().wait, daemon=True).start()
-print(flush=True)
+def lead(work):
+    leadership = client.campaign(sys.argv[1] + "{0}", "me")
+    print(flush=True)
+    led.set()
+    work(leadership)
+def start(work):
+    threading.Thread(target=lead, args=[work], daemon=True).start()
+    led.wait()
+led = threading.Event()
+{1}
 signal.raise_signal(signal.SIGTERM)
 """
-    with start(program) as process:
-        assert process.wait(20) == 0 and other.leader(name) is None
+    for index, (steps, is_released) in enumerate((
+        ("lead(lambda _: threading.Thread(target=threading.Event().wait, daemon=True).start())", True),
+        ("start(lambda leadership: leadership.wait_lost())", True), ("start(lambda _: threading.Event().wait())", False),
+        ("lead(lambda _: subprocess.Popen('cat'))", False),
+    )):
+        with start(program.format(index, steps)) as process:
+            assert process.wait(20) == 0 and (other.leader(f"{name}{index}") is None) == is_released, steps
 
 
 def case_late():
     """A second close arrives while the client's thread ends."""
     async def close():
         await close_http()
-        core.close(None, bool).begin()
+        core.close(False).begin()
 
     client.leader(name)
     core, close_http = client._core, client._core.context.http.close

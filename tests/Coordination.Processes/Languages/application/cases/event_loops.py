@@ -3,8 +3,9 @@
 import asyncio
 import threading
 from contextlib import suppress
+from unittest import mock
 
-from coordination import AsyncClient, LockLostError
+from coordination import AsyncClient, Client, LockLostError
 
 from .common import client, endpoints, name, other, raises, remove
 
@@ -22,12 +23,11 @@ async def case_asyncio():
             await own.with_lock(name, lambda lock: remove(lock) and asyncio.Future())
         started, leaders = asyncio.Event(), []
 
-        async def lead(_):
-            try:
-                started.set()
-                await asyncio.Future()
-            finally:
-                leaders.append((await asyncio.to_thread(other.leader, name)).value)
+        async def lead(leadership):
+            # A close cancels nothing, so the work can finish its step.
+            started.set()
+            await leadership.wait_lost()
+            leaders.append((await asyncio.to_thread(other.leader, name)).value)
 
         leading = asyncio.create_task(own.run_as_leader(name, lead, value="me"))
         await started.wait()
@@ -100,3 +100,13 @@ async def case_batch():
     async with AsyncClient(endpoints) as own:
         await own.run_as_leader(name, lambda leadership: asyncio.to_thread(batch, leadership))
     assert steps == ["start", "end"] * 2
+
+
+async def case_autospec():
+    """These are all the methods that were coroutine functions in release 0.3."""
+    for fake in (mock.create_autospec(Client, instance=True), mock.create_autospec(Client)(endpoints), mock.Mock(spec=Client)):
+        await fake.lock_async(name)
+        await fake.campaign_async(name, "me")
+    with mock.patch.object(client, "lock_async"), mock.patch.object(Client, "campaign_async", autospec=True):
+        await client.lock_async(name)
+        await client.campaign_async(name, "me")

@@ -1,0 +1,104 @@
+// Observes child processes and worker threads through Node's diagnostics channels. It changes none of their objects.
+import { ChildProcess } from "node:child_process";
+import { subscribe } from "node:diagnostics_channel";
+import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Worker } from "node:worker_threads";
+
+const CHECK_MS = 20;
+
+type Child = ChildProcess | Worker;
+
+/** The start time distinguishes the processes that have had the same id. */
+interface Descendant {
+  pid: number;
+  startTime: string | undefined;
+}
+
+/** The children that run, with the count of earlier starts. */
+const running = new Map<Child, number>();
+let starts: number | undefined;
+
+/** Returns a function that tells whether a child runs that has started after this call. */
+export function watchChildren(): () => boolean {
+  if (starts === undefined) {
+    starts = 0;
+    subscribe("child_process", (message) => follow((message as { process: ChildProcess }).process));
+    subscribe("worker_threads", (message) => follow((message as { worker: Worker }).worker));
+  }
+
+  const first = starts;
+  return () => [...running].some(([child, index]) => index >= first && !hasEnded(child));
+}
+
+/** Runs a function, and returns the processes that it has killed. Each ends together with its descendants. */
+export function findKilled(kill: () => void): { name: string; ended: Promise<void> }[] {
+  const alive = [...running.keys()].filter((child) => child instanceof ChildProcess).filter((child) => child.pid && !child.killed);
+  const trees = alive.map((child) => ({ child, descendants: findDescendants(child.pid!) }));
+  kill();
+  const killed = trees.filter(({ child }) => child.killed);
+  return killed.map(({ child, descendants }) => ({ name: describeChild(child), ended: endTree(child, descendants) }));
+}
+
+export function describeChild(child: Child): string {
+  return child instanceof ChildProcess ? `the process ${child.spawnfile} (${child.pid})` : "a worker thread";
+}
+
+export async function untilEnded(child: Child): Promise<void> {
+  await (hasEnded(child) ? undefined : new Promise((resolve) => child.once("exit", resolve)));
+}
+
+/** Node announces a child before it has started. */
+function follow(child: Child): void {
+  running.set(child, starts!++);
+  queueMicrotask(() => void untilEnded(child).then(() => running.delete(child)));
+}
+
+/** A failed spawn has no id, and no event `exit`. */
+function hasEnded(child: Child): boolean {
+  return child instanceof ChildProcess ? !child.pid || (child.exitCode ?? child.signalCode) !== null : child.threadId === -1;
+}
+
+/** `kill` reaches only the child, which is often a shell. The child can first stop its descendants in its own way. */
+async function endTree(child: ChildProcess, descendants: Descendant[]): Promise<void> {
+  await untilEnded(child);
+  const left = descendants.filter(isRunning).flatMap((one) => [one, ...findDescendants(one.pid)]);
+  new Set(left.map((one) => one.pid)).forEach(terminate);
+  while (left.some(isRunning)) {
+    await sleep(CHECK_MS);
+  }
+}
+
+/** Finds them only on Linux. Parents are first, so that a terminated shell starts no further command. */
+function findDescendants(parent: number): Descendant[] {
+  const threads = attempt(() => readdirSync(`/proc/${parent}/task`)) ?? [];
+  const children = threads.flatMap((thread) => read(`/proc/${parent}/task/${thread}/children`).split(" ")).filter(Boolean).map(Number);
+  return children.flatMap((pid) => [{ pid, startTime: findStartTime(pid) }, ...findDescendants(pid)]);
+}
+
+function isRunning({ pid, startTime }: Descendant): boolean {
+  return startTime !== undefined && findStartTime(pid) === startTime;
+}
+
+/** Returns nothing for a process that has ended. The name of the program comes first in the file, and can contain spaces. */
+function findStartTime(pid: number): string | undefined {
+  const fields = read(`/proc/${pid}/stat`).split(") ").at(-1)!.split(" ");
+  return fields[0] === "Z" ? undefined : fields[19];
+}
+
+function terminate(pid: number): void {
+  attempt(() => process.kill(pid));
+}
+
+function read(path: string): string {
+  return attempt(() => readFileSync(path, "latin1")) ?? "";
+}
+
+function attempt<T>(step: () => T): T | undefined {
+  try {
+    return step();
+  } catch {
+    // The process has just ended, or belongs to another user.
+    return undefined;
+  }
+}

@@ -1,0 +1,82 @@
+"""A cancellation ends `await to_thread(...)`, but not the thread. Such a thread keeps the locks of the task that has started it.
+
+asyncio has no hook for this, so the module wraps `run_in_executor` of the loops that use a lock, and `run_sync` of AnyIO.
+"""
+
+import asyncio
+import functools
+import importlib
+import sys
+from collections.abc import Callable
+from concurrent.futures import Executor, Future
+from contextvars import ContextVar
+from typing import Any
+
+from ._jobs import Job, Jobs
+
+# Keeps the cost of an acquisition constant for a task with many locks.
+_NESTING_MAX = 100
+
+_entered: ContextVar[tuple[Jobs, ...]] = ContextVar("coordination_jobs", default=())
+
+
+def follow_threads(jobs: Jobs) -> Jobs:
+    """From now on, the threads that the calling task and its subtasks await can keep the lock. It does nothing outside of a task."""
+    if loop := asyncio._get_running_loop():
+        _wrap(loop, "run_in_executor", _run_in_executor)
+        if "anyio" in sys.modules:
+            # FastAPI and Starlette use AnyIO's threads.
+            _wrap(sys.modules.get("anyio.to_thread") or importlib.import_module("anyio.to_thread"), "run_sync", _run_sync)
+        _entered.set((*(one for one in _entered.get() if one is not jobs and one.state != "released"), jobs)[-_NESTING_MAX:])
+    return jobs
+
+
+def _wrap(owner: object, name: str, follow: Callable[..., object]) -> None:
+    if not hasattr(original := getattr(owner, name), "_follows_threads"):
+        wrapper = functools.update_wrapper(functools.partial(follow, original), original)
+        setattr(wrapper, "_follows_threads", True)
+        setattr(owner, name, wrapper)
+
+
+def _run_in_executor(run: Callable[..., Any], executor: Executor | None, func: Callable[..., object], *args: object) -> object:
+    if not _is_under_lock():
+        return run(executor, func, *args)
+    if executor:
+        # A pool of processes could not pickle a wrapper.
+        job = executor.submit(func, *args)
+        return _add(job, asyncio.wrap_future(job))
+    job = Future()
+    awaited = run(None, _run_once, job, func, args)
+    awaited.add_done_callback(lambda _: job.cancel())
+    return _add(job, awaited)
+
+
+async def _run_sync(run: Callable[..., Any], func: Callable[..., object], *args: object, **options: object) -> object:
+    if not _is_under_lock():
+        return await run(func, *args, **options)
+    awaited = _add(job := Future[object](), asyncio.Future())
+    try:
+        return await run(_run_once, job, func, args, **options)
+    finally:
+        awaited.cancel()
+        job.cancel()
+
+
+def _is_under_lock() -> bool:
+    return any(jobs.state == "held" for jobs in _entered.get())
+
+
+def _add(job: "Future[Any]", awaited: "asyncio.Future[Any]") -> "asyncio.Future[Any]":
+    for jobs in _entered.get():
+        jobs.add(Job("a thread whose await was interrupted", lambda: not job.done(), awaited))
+    return awaited
+
+
+def _run_once(job: "Future[object]", func: Callable[..., object], args: tuple[object, ...]) -> object:
+    """A job that was cancelled in the pool's queue never starts."""
+    if not job.set_running_or_notify_cancel():
+        return None
+    try:
+        return func(*args)
+    finally:
+        job.set_result(None)

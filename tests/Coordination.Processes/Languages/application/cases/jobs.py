@@ -1,0 +1,156 @@
+"""Jobs that the holder tracks."""
+
+import asyncio
+import multiprocessing
+import os
+import queue
+import signal
+import subprocess
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from multiprocessing.pool import ThreadPool
+
+from coordination import AsyncClient, CoordinationError, LockLostError
+
+from .common import client, endpoints, name, other, raises, remove
+
+
+def started(job):
+    job.start()
+    return job
+
+
+def case_tracked():
+    """Each kind of job keeps the lock, after each kind of end. Only a success lets it finish without a signal."""
+    def pay():
+        os.read(reader, 1)
+
+    def observe():
+        lock = tracking.get()
+        seen.append((other.try_lock(name, wait=0.1), lock.wait_lost(10 if is_signalled else 0)))
+        os.write(writer, b"x")
+
+    def work(lock):
+        lock.track(start())
+        tracking.put(lock)
+
+    def fail():
+        with suppress(KeyError), client.lock(name) as lock:
+            work(lock)
+            raise KeyError
+
+    def leave():
+        with client.lock(name) as lock:
+            work(lock)
+
+    def release():
+        work(lock := client.lock(name))
+        lock.release()
+
+    (reader, writer), tracking, seen = os.pipe(), queue.Queue(), []
+    ends = {leave: False, lambda: client.with_lock(name, work): False, fail: True, release: True}
+    with ThreadPoolExecutor() as pool, ThreadPool(1) as older:
+        for start in (
+            lambda: started(multiprocessing.get_context("fork").Process(target=pay)), lambda: pool.submit(pay),
+            lambda: started(threading.Thread(target=pay, daemon=True)), lambda: older.apply_async(pay),
+            lambda: subprocess.Popen(["head", "-c1"], stdin=reader, stdout=subprocess.DEVNULL),
+        ):
+            for end, is_signalled in ends.items():
+                observer = started(threading.Thread(target=observe))
+                end()
+                assert seen.pop() == (None, is_signalled), (start, end)
+                observer.join()
+                other.try_lock(name).release()
+
+    with client.lock(name) as lock:
+        raises(TypeError, "track needs", lock.track, pay)
+        raises(RuntimeError, "start it", lock.track, threading.Thread())
+        raises(RuntimeError, "start it", lock.track, multiprocessing.Process())
+    raises(CoordinationError, "already released", lock.track, started(threading.Thread()))
+
+
+def case_untracked():
+    """As in release 0.3, what a block only starts does not keep the lock, however the block ends."""
+    finish = threading.Event()
+    with ThreadPoolExecutor() as pool:
+        with suppress(KeyError), client.lock(name):
+            pool.submit(finish.wait)
+            threading.Timer(0, finish.wait).start()
+            process = subprocess.Popen("cat", stdin=subprocess.PIPE)
+            raise KeyError
+        lock = other.try_lock(name)
+        finish.set()
+    lock.release()
+    process.communicate()
+
+
+def case_join():
+    """A signal interrupts the wait for a thread, which Python before 3.13 then reports as ended."""
+    def pay(lock):
+        signal.pthread_kill(threading.main_thread().ident, signal.SIGTERM)
+        lock.wait_lost()
+        attempts.append(other.try_lock(name, wait=0.3))
+
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    attempts = []
+    with suppress(SystemExit), client.lock(name) as lock:
+        lock.track(started(threading.Timer(0.2, pay, [lock]))).join()
+    assert attempts == [None]
+    other.try_lock(name).release()
+
+
+async def case_tasks():
+    async def pay(lock):
+        paying.set()
+        attempts.append((await own.try_lock(name, wait=0.2), lock.is_lost))
+
+    async def protect(lock):
+        await lock.track(pay(lock))
+
+    async def chain(lock):
+        for _ in range(2):
+            await lock.track(asyncio.create_task(pay(lock)))
+
+    async def block():
+        async with own.lock(name) as lock:
+            await protect(lock)
+
+    async def released_block():
+        with await client.lock_async(name) as lock:
+            await protect(lock)
+
+    async def begin_chain(lock):
+        asyncio.create_task(chain(lock))
+        await paying.wait()
+
+    attempts = []
+    async with AsyncClient(endpoints) as own:
+        for run in (block, released_block, lambda: own.with_lock(name, protect)):
+            paying, caller = asyncio.Event(), asyncio.create_task(run())
+            await paying.wait()
+            caller.cancel()
+            await asyncio.wait([caller])
+            async with own.lock(name):
+                assert attempts.pop() == (None, True), run
+        paying = asyncio.Event()
+        await own.with_lock(name, begin_chain)
+        assert attempts == [(None, False)] * 2
+
+        # The lock can be lost while only a job runs.
+        with raises(LockLostError, "was removed"):
+            await own.with_lock(name, lambda lock: [lock.track(remove(lock).wait_lost())])
+
+
+def case_restarted():
+    """Failed work of a leader signals its jobs, and starts again after their end."""
+    def lead(leadership):
+        ended.append(all(not thread.is_alive() for thread in threads))
+        if not threads:
+            threads.append(leadership.track(started(threading.Thread(target=leadership.wait_lost))))
+            raise KeyError
+
+    ended, threads = [], []
+    client.run_as_leader(name, lead)
+    assert ended == [True, True]
