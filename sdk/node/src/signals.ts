@@ -38,6 +38,10 @@ export async function withAny<T>(
   }
 }
 
+export function isCausedBy(signal: AbortSignal | undefined, error: unknown): boolean {
+  return signal?.aborted === true && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
+}
+
 export const timedOut = new Error("the time is up");
 
 /** A condition variable. */

@@ -57,7 +57,7 @@ class AsyncClient(BaseClient):
                             if task.cancelled():
                                 raise CancelledError("the work has awaited a cancelled task")
                             task.result()
-                            candidacy.is_work_done = not leadership.is_lost
+                            candidacy.report_end(leadership.is_lost)
                         if registration:
                             await leadership.wait_lost()
                     except Exception as error:

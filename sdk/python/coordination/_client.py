@@ -73,7 +73,7 @@ class Client(BaseClient):
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
                             _run(work, leadership)
-                            candidacy.is_work_done = not leadership.is_lost
+                            candidacy.report_end(leadership.is_lost)
                         if registration:
                             leadership.wait_lost()
                     except Exception as error:

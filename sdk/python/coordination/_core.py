@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import Any, TypeVar
 
 from ._errors import CancelledError, log
+from ._processes import has_children
 from ._recipes.context import Context, Settings
 from ._recipes.position import Owner, Position
 from ._recipes.registration import KeptInstance
@@ -117,7 +118,7 @@ class Core:
         """Called when the process ends. Completes the releases, and releases the locks of a closed client whose work ends with it."""
         def is_over(position: Position) -> bool:
             owner = position.owner
-            return not (has_children or (owner and owner.thread is not caller and owner.thread.is_alive()))
+            return not (position.is_scoped or is_parent or (owner and owner.thread is not caller and owner.thread.is_alive()))
 
         async def finish() -> None:
             if self._is_draining and not all(map(is_over, self._holds)):
@@ -126,11 +127,12 @@ class Core:
             ended = [one for one in ended if one.leaving or not one.jobs.find_running()]
             for position in self._holds.difference(ended) if self._is_draining else ():
                 log.warning("%s is left to expire, because its work may still run. Release it before the exit.", position.ticket.key)
-            if has_children and self._holds.difference(ended):
+            if is_parent and self._holds.difference(ended):
                 self.context.leases.disable_crash_proof()
             await asyncio.gather(*(position.leave() for position in ended))
 
-        caller, has_children = threading.current_thread(), _has_children()
+        # A child process outlives this one, and can work under any of its locks.
+        caller, is_parent = threading.current_thread(), has_children()
         with suppress(CancelledError):
             Call(self.loop, finish).wait()
 
@@ -185,14 +187,6 @@ class Core:
         self._is_overdue = True
         for position in (one for one in self._holds if one.is_scoped and not one.leaving):
             log.warning("%s was not released within %s s after the close; it stays held until its work ends.", position.ticket.key, timeout)
-
-
-def _has_children() -> bool:
-    """A child process outlives this one, and can work under any of its locks. The check takes no exit status."""
-    with suppress(ChildProcessError, AttributeError):
-        os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)
-        return True
-    return False
 
 
 def _abandon_all() -> None:

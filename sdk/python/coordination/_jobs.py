@@ -2,20 +2,21 @@
 
 import asyncio
 import concurrent.futures
-import multiprocessing.connection
+import inspect
 import subprocess
 import threading
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from multiprocessing.pool import AsyncResult
 from multiprocessing.process import BaseProcess
 from typing import Any, Literal, Union
 
 from ._errors import CoordinationError
+from ._processes import ProcessTree, is_alive
 
 Trackable = Union[
-    "asyncio.Future[Any]", "concurrent.futures.Future[Any]", threading.Thread, "subprocess.Popen[Any]", BaseProcess, "AsyncResult[Any]"]
+    "concurrent.futures.Future[Any]", "AsyncResult[Any]", threading.Thread, "subprocess.Popen[Any]", asyncio.subprocess.Process,
+    BaseProcess]
 
 # A leader can track any number of jobs. After this many further ones, the ended ones are removed.
 _PRUNE_JOBS = 100
@@ -36,6 +37,8 @@ class Jobs:
         self.state: Literal["waiting", "held", "released"] = "waiting"
         #: Whether an exception has ended the work, which can have left any await early.
         self.has_failed = False
+        #: The first exception of a tracked pool job. A pool reports none.
+        self.failure: BaseException | None = None
         self._all: set[Job] = set()
         self._prune_at = _PRUNE_JOBS
 
@@ -52,6 +55,8 @@ class Jobs:
     def track(self, handle: object) -> None:
         if not self.add(_describe(handle)):
             raise CoordinationError("the lock is already released; track a job before your function or block ends")
+        if isinstance(handle, concurrent.futures.Future):
+            handle.add_done_callback(self._record_failure)
 
     def find_running(self) -> list[Job]:
         """A thread that is not tracked counts only if its await was interrupted."""
@@ -60,28 +65,44 @@ class Jobs:
     def has_tracked(self) -> bool:
         return any(not job.awaited for job in self.find_running())
 
+    def _record_failure(self, job: "concurrent.futures.Future[Any]") -> None:
+        self.failure = self.failure or (None if job.cancelled() else job.exception())
+
 
 def _describe(handle: Any) -> Job:
     if isinstance(handle, threading.Thread | BaseProcess) and handle.ident is None:
         raise RuntimeError(f"{handle.name} does not run yet; start it before you track it")
     if isinstance(handle, threading.Thread):
-        # Before Python 3.13, `is_alive` is false after an interrupted `join`.
-        return Job(f"the thread {handle.name}", lambda: handle in threading.enumerate())
-    if isinstance(handle, BaseProcess):
-        return Job(f"the process {handle.name}", lambda: _is_alive(handle))
+        return Job(f"the thread {handle.name}", lambda: _is_working(handle))
     if asyncio.isfuture(handle):
-        return Job(f"the task {getattr(handle, 'get_name', str)()}".strip(), lambda: not (handle.done() or handle.get_loop().is_closed()))
+        parts = _find_parts(handle)
+        return Job(f"the task {getattr(handle, 'get_name', str)()}".strip(), lambda: any(map(_is_pending, parts)))
     if isinstance(handle, concurrent.futures.Future):
         return Job("a pool job", lambda: not handle.done())
     if isinstance(handle, AsyncResult):
-        return Job("a pool job", lambda: not handle.ready())
-    if hasattr(handle, "poll"):
-        return Job(f"the process {handle.pid}", lambda: handle.poll() is None)
-    raise TypeError("track needs a coroutine, task, future, thread, Popen, or a process or result of multiprocessing")
+        # A result never becomes ready after `terminate`, which ends the processes of a pool, but not its threads.
+        pool: Any = getattr(handle, "_pool", None)
+        return Job("a pool job", lambda: not handle.ready() and any(map(_is_working, (pool._result_handler, *pool._pool))))
+    if isinstance(handle, BaseProcess | asyncio.subprocess.Process) or hasattr(handle, "poll"):
+        return Job(f"the process {handle.pid}", ProcessTree(handle).is_running)
+    raise TypeError("track needs a coroutine, task, future, thread, process, or a result of multiprocessing")
 
 
-def _is_alive(process: BaseProcess) -> bool:
-    """`is_alive` would take the exit status from a concurrent `join`."""
-    with suppress(ValueError, OSError):
-        return not multiprocessing.connection.wait([process.sentinel], 0)
-    return False
+def _is_working(worker: object) -> bool:
+    """Before Python 3.13, a thread's `is_alive` is false after an interrupted `join`."""
+    return worker in threading.enumerate() if isinstance(worker, threading.Thread) else is_alive(worker)
+
+
+def _is_pending(future: Any) -> bool:
+    """A process that is the result counts already before the loop's next turn has tracked it."""
+    if not future.done():
+        return not (asyncio.isfuture(future) and future.get_loop().is_closed())
+    return isinstance(process := getattr(future, "_result", None), asyncio.subprocess.Process) and is_alive(process)
+
+
+def _find_parts(future: Any) -> list[object]:
+    """The futures of `gather`, `wrap_future` and `run_in_executor` can end before the jobs behind them, which have no public name."""
+    callbacks = (callback for callback, _ in getattr(future, "_callbacks", None) or () if inspect.isfunction(callback))
+    sources = (inspect.getclosurevars(one).nonlocals.get("source") for one in callbacks if one.__module__ == "asyncio.futures")
+    parts = [one for one in sources if isinstance(one, concurrent.futures.Future)]
+    return [future, *parts, *(part for child in getattr(future, "_children", ()) for part in _find_parts(child))]

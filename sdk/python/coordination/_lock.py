@@ -50,7 +50,7 @@ class BaseLock:
         return self._position.is_handover_requested
 
     @overload
-    def track(self, job: Coroutine[Any, Any, T]) -> "asyncio.Future[T]": ...
+    def track(self, job: "Coroutine[Any, Any, T] | asyncio.Future[T]") -> "asyncio.Future[T]": ...
 
     @overload
     def track(self, job: J) -> J: ...
@@ -58,19 +58,28 @@ class BaseLock:
     def track(self, job: object) -> object:
         """Keeps the lock until a job has ended, even if your function or block ends earlier. Returns the job.
 
-        It accepts a task, a future, a thread, a Popen, and a process or result of multiprocessing. A coroutine starts as a task, which
-        the cancellation of the result does not reach, as with `asyncio.shield`.
+        It accepts a pool's future or result, a thread and a process. For a coroutine, task or future of asyncio, it returns a shield: a
+        timeout or cancellation of the result does not reach the job.
         """
-        if not asyncio.iscoroutine(job):
-            self._position.jobs.track(job)
+        jobs = self._position.jobs
+        if not (asyncio.iscoroutine(job) or asyncio.isfuture(job)):
+            jobs.track(job)
             return job
-        task = asyncio.create_task(job)
+        follow_threads(jobs)
+        task = asyncio.ensure_future(job)
         try:
-            self._position.jobs.track(task)
+            jobs.track(task)
         except BaseException:
-            task.cancel()
+            if task is not job:
+                task.cancel()
             raise
+        task.add_done_callback(self._track_process)
         return asyncio.shield(task)
+
+    def _track_process(self, task: "asyncio.Future[Any]") -> None:
+        """`create_subprocess_exec` ends when its process begins."""
+        if not task.cancelled() and not task.exception() and isinstance(task.result(), asyncio.subprocess.Process):
+            self.track(task.result())
 
     def _check_held(self) -> None:
         if self._position.loss or not (self.remaining or self._position.leaving):

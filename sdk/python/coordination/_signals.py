@@ -19,7 +19,7 @@ _STOP_SIGNALS = [getattr(signal, name) for name in ("SIGTERM", "SIGINT", "SIGHUP
 def may_follow_signal() -> bool:
     """Returns whether a signal can have caused the current call. It can raise an exception such as KeyboardInterrupt or SystemExit."""
     error = sys.exc_info()[1]
-    return not isinstance(error, Exception | None) or any(map(_has_handler, _STOP_SIGNALS)) or _is_in_handler()
+    return not isinstance(error, Exception | None) or any(map(_has_handler, (signal.SIGTERM, signal.SIGINT))) or _is_in_handler()
 
 
 def call_before_fatal_signal(on_exit: Callable[[], None]) -> None:

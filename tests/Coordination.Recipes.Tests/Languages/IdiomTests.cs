@@ -14,6 +14,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("sigterm"), InlineData("unreleased"), InlineData("loss"), InlineData("leader"), InlineData("cancellations")]
     [InlineData("input"), InlineData("sizes"), InlineData("tracked"), InlineData("untracked"), InlineData("exit"), InlineData("resigned")]
+    [InlineData("timeouts")]
     public async Task A_case_passes_in_both_languages(string name)
     {
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
@@ -22,7 +23,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("fork"), InlineData("asyncio"), InlineData("threads"), InlineData("collected"), InlineData("frozen")]
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
-    [InlineData("batch"), InlineData("tasks"), InlineData("join"), InlineData("restarted"), InlineData("timeouts"), InlineData("own")]
+    [InlineData("batch"), InlineData("tasks"), InlineData("join"), InlineData("restarted"), InlineData("abandoned"), InlineData("own")]
     [InlineData("late"), InlineData("pending"), InlineData("reraised"), InlineData("restart"), InlineData("autospec")]
     public async Task A_case_passes_in_Python(string name)
     {

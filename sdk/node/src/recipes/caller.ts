@@ -1,5 +1,5 @@
 // Programs for release 0.3 release by closing the client. That is safe only if the holder itself calls `close`, at its own end.
-const SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"];
+const SIGNALS = ["SIGTERM", "SIGINT"];
 
 let hasHandledSignal = false;
 let isListening = false;

@@ -1,4 +1,4 @@
-// Observes child processes and worker threads through Node's diagnostics channels. It changes none of their objects.
+// Observes child processes and worker threads. Killing a process does not reach its descendants, such as the command of a shell.
 import { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { readdirSync, readFileSync } from "node:fs";
@@ -6,6 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 
 const CHECK_MS = 20;
+
+/** Other signals, such as SIGHUP, do not ask a process to end. */
+const END_SIGNALS = /^(undefined|SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
 
 type Child = ChildProcess | Worker;
 
@@ -44,7 +47,21 @@ export function describeChild(child: Child): string {
   return child instanceof ChildProcess ? `the process ${child.spawnfile} (${child.pid})` : "a worker thread";
 }
 
-export async function untilEnded(child: Child): Promise<void> {
+/** Waits for a child, and for the descendants that it has when the program kills it. */
+export function followTree(child: Child): Promise<void> {
+  if (!(child instanceof ChildProcess)) {
+    return untilEnded(child);
+  }
+
+  const [descendants, kill] = [new Array<Descendant>(), child.kill.bind(child)];
+  child.kill = (...values) => {
+    descendants.push(...(END_SIGNALS.test(String(values[0])) && !hasEnded(child) ? findDescendants(child.pid!) : []));
+    return kill(...values);
+  };
+  return endTree(child, descendants);
+}
+
+async function untilEnded(child: Child): Promise<void> {
   await (hasEnded(child) ? undefined : new Promise((resolve) => child.once("exit", resolve)));
 }
 
@@ -59,7 +76,7 @@ function hasEnded(child: Child): boolean {
   return child instanceof ChildProcess ? !child.pid || (child.exitCode ?? child.signalCode) !== null : child.threadId === -1;
 }
 
-/** `kill` reaches only the child, which is often a shell. The child can first stop its descendants in its own way. */
+/** The child can first stop its descendants in its own way. */
 async function endTree(child: ChildProcess, descendants: Descendant[]): Promise<void> {
   await untilEnded(child);
   const left = descendants.filter(isRunning).flatMap((one) => [one, ...findDescendants(one.pid)]);

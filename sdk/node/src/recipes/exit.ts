@@ -32,16 +32,19 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
   }
 }
 
-/** Releases the locks of a closed client, unless a child may still work under them. All others expire. */
+/** Releases the locks of a closed client, unless their work is unfinished, or a child may continue it. All others expire. */
 export function settleAtExit(context: Context, locks: Lock[]): void {
   const held = locks.filter((lock) => lock.remainingMs > 0);
-  const busy = new Set(held.filter((lock) => lock.jobs.outlivesExit || lock.hasChildren()));
-  if (busy.size > 0) {
+  const hasProcesses = process.getActiveResourcesInfo().includes("ProcessWrap");
+  const mayContinue = (lock: Lock) => !lock.jobs.isEmpty || (!lock.isReleasing && (hasProcesses || lock.hasChildren()));
+  if (held.some(mayContinue)) {
     context.leases.disableCrashProof();
   }
 
-  const ended = context.closing.signal.aborted ? held.filter((lock) => !busy.has(lock)) : [];
-  busy.forEach(({ key }) => context.warnNow(`${key} is left to expire while a child still runs; wait for it before process.exit`));
+  const closed = context.closing.signal.aborted ? held : [];
+  const isOver = (lock: Lock) => !mayContinue(lock) && (lock.isReleasing || !lock.isScoped);
+  const ended = closed.filter(isOver);
+  closed.forEach((lock) => isOver(lock) || context.warnNow(`${lock.key} is left to expire, because its work may still run`));
   for (const { key } of ended.length === 0 || tryRun(() => release(context, ended)) ? [] : ended) {
     context.warnNow(`${key} is left to expire; release it before process.exit`);
   }

@@ -1,8 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import type { Worker } from "node:worker_threads";
 import { CoordinationError, LockLostError } from "../errors.js";
-import { createController } from "../signals.js";
-import { after } from "../time.js";
+import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
 import { watchChildren } from "./children.js";
 import { type Job, Jobs } from "./jobs.js";
@@ -34,7 +33,7 @@ export class Lock implements AsyncDisposable {
   readonly position: Position;
 
   /** @internal */
-  readonly jobs = new Jobs();
+  readonly jobs: Jobs;
 
   /** @internal Whether a process or worker thread runs that has started while it was held. */
   readonly hasChildren = watchChildren();
@@ -51,6 +50,7 @@ export class Lock implements AsyncDisposable {
     this.fencingToken = position.ticket.token;
     this.key = position.ticket.key;
     this.position = position;
+    this.jobs = new Jobs(position.context, this.key, (error) => isCausedBy(this.#stop?.signal, error));
     this.#onEnd = onEnd;
     this.#letExit = position.context.retain();
     position.onLoss = () => this.#lose();
@@ -93,7 +93,12 @@ export class Lock implements AsyncDisposable {
     }
   }
 
-  /** Keeps the lock until a job has ended, even if your function ends earlier. Use the result instead of the argument. */
+  /** @internal Whether the holder has ended its work. */
+  get isReleasing(): boolean {
+    return this.#releasing !== undefined;
+  }
+
+  /** Keeps the lock until a job has ended, even if your function ends earlier. Await the result to get its outcome. */
   track<T extends ChildProcess | Worker>(job: T): T;
   track<T>(job: PromiseLike<T>): Promise<T>;
   track(job: Job): Job {
@@ -131,11 +136,7 @@ export class Lock implements AsyncDisposable {
   }
 
   async #release(): Promise<void> {
-    const { jobs, key, position: { context } } = this;
-    const warn = () => context.warn(`the release of ${key} waits for ${jobs.names.join(", ")}`);
-    const stopTimer = jobs.names.length > 0 ? after(context.stopTimeoutMs, warn) : undefined;
-    await jobs.close();
-    stopTimer?.();
+    await this.jobs.close();
     this.position.check();
     this.position.onLoss = undefined;
     for (const step of this.beforeRelease) {

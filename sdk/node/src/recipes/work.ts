@@ -2,7 +2,7 @@
 import { types } from "node:util";
 import type { Context } from "../context.js";
 import { CoordinationError, hasStatus, ignore, LockLostError } from "../errors.js";
-import { onAbort, withAny } from "../signals.js";
+import { isCausedBy, onAbort, withAny } from "../signals.js";
 import { after, pause } from "../time.js";
 import type { CampaignOptions } from "./acquisition.js";
 import type { Lock } from "./lock.js";
@@ -103,10 +103,6 @@ async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
 
   await lock.jobs.untilEnded();
   return result;
-}
-
-function isCausedBy(signal: AbortSignal | undefined, error: unknown): boolean {
-  return signal?.aborted === true && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
 }
 
 /** Signals the work for a handover and before a loss, and reports work that ignores the signal. */

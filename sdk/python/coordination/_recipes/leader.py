@@ -61,6 +61,12 @@ class Candidacy:
         """An instance continues to serve as the leader when the work is done."""
         return self.is_work_done and not self.instance
 
+    def report_end(self, was_signalled: bool) -> None:
+        """The work can have handled the failure of a job, so that is no reason to repeat it."""
+        self.is_work_done = not was_signalled
+        if self.is_work_done and self._last and (failure := self._last.jobs.failure):
+            log.warning("The work of the leader of %s has returned, so its failed job is not retried.", self.name, exc_info=failure)
+
     def report_failure(self) -> None:
         self._has_failed = True
         log.exception("The work of the leader of %s has failed, and starts again with the next leadership.", self.name)

@@ -55,6 +55,7 @@ class Position:
         self.on_end: Callable[[], None] = lambda: None
         self.leaving: asyncio.Task[None] | None = None
         self._queue, self._spare_ttl = acquire["queue"], spare_ttl
+        self._has_warned = False
         self.ticket.on_change = lease.on_end = self.check
 
     def has_ended(self) -> bool:
@@ -94,6 +95,9 @@ class Position:
         began = now()
         while find():
             while find():
+                if now() - began >= self.context.settings.stop_timeout and not self._has_warned:
+                    self._has_warned, names = True, sorted({job.name for job in self.jobs.find_running()})
+                    log.warning("The release of %s waits for %s.", self.ticket.key, ", ".join(names))
                 await asyncio.sleep(min((now() - began) / 4, _CHECK_SECONDS))
             await asyncio.sleep(_CHECK_SECONDS / 10)
 
@@ -114,12 +118,9 @@ class Position:
         return asyncio.shield(self.leaving)
 
     async def _release(self) -> None:
-        jobs = self.jobs
-        if jobs.find_running() and not await within(self.context.settings.stop_timeout, ended := spawn(self.await_jobs(jobs.find_running))):
-            log.warning("The release of %s waits for %s.", self.ticket.key, ", ".join(sorted({job.name for job in jobs.find_running()})))
-            await ended
-        jobs.state = "released"
-        await self.await_jobs(jobs.find_running)
+        await self.await_jobs(self.jobs.find_running)
+        self.jobs.state = "released"
+        await self.await_jobs(self.jobs.find_running)
         await self.leave()
 
     async def _leave(self) -> None:

@@ -187,6 +187,15 @@ await {
     await exit("process.on('SIGTERM', () => {}); await client.lock(name); await client.close()");
     await (await other.tryLock(name)).release();
 
+    // A worker from before the lock can continue a promise, a scope or the work of a plain lock.
+    for (const [index, steps] of [
+      "(await client.lock(own)).track(new Promise(() => {}))", "spawn('cat'); await client.lock(own)",
+      "await new Promise((resolve) => client.withLock(own, () => new Promise(resolve)))",
+    ].entries()) {
+      await exit(`const own = name + ${index}; process.on('SIGTERM', () => {}); ${steps}; await client.close()`);
+      equal(await other.tryLock(name + index), null);
+    }
+
     // The child outlives the program, so neither the exit nor a restart ends the lock.
     const child = `spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" })`;
     const work = `async () => process.exit(void [${child}, await client.close()])`;
@@ -246,6 +255,33 @@ await {
     deepEqual(attempts, [null, null]);
     await rejects(client.withLock(name, (lock) => lock.track(() => 1)), /track needs/);
     await rejects(client.withLock(name, (lock) => once(lock.track(spawn("./missing")), "exit")), /ENOENT/);
+  },
+  async timeouts() {
+    // The promise of a command rejects at its timeout, while the command of its shell still works.
+    for (const [start, stop] of [
+      [(signal) => promisify(exec)(script('trap "" TERM;'), { signal }), (_, own) => own.abort()],
+      [() => spawn(script('trap "" TERM;'), { shell: true }), (child) => child.kill()],
+    ]) {
+      const [own, connecting] = [new AbortController(), connected()];
+      const call = client.withLock(name, async (lock) => {
+        const job = lock.track(start(own.signal));
+        await connecting;
+        stop(job, own);
+        await job;
+      });
+      const connection = await connecting;
+      await assertHeldUntil(call, () => connection.end());
+    }
+
+    equal(warnings.splice(0).filter((warning) => /waits for the process/.test(warning)).length, 2);
+
+    // Only a failure that nothing reads, and that the signal has not caused, is reported.
+    await client.withLock(name, async (lock) => {
+      await rejects(lock.track(Promise.reject(new Error("read"))));
+      void lock.track(Promise.reject(new Error("unread")));
+    });
+    await using(await client.lock(name), (lock) => void lock.track(once(server, "never", { signal: lock.signal })));
+    deepEqual(warnings.filter((warning) => /has failed/.test(warning)).map((warning) => warning.split(": ").at(-1)), ["unread"]);
   },
   async untracked() {
     // As in release 0.3, what the holder only starts or kills does not keep the lock.

@@ -1,6 +1,8 @@
 """Jobs that the holder tracks."""
 
 import asyncio
+import functools
+import logging
 import multiprocessing
 import os
 import queue
@@ -11,6 +13,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from multiprocessing.pool import ThreadPool
+from unittest import mock
 
 from coordination import AsyncClient, CoordinationError, LockLostError
 
@@ -69,6 +72,63 @@ def case_tracked():
         raises(RuntimeError, "start it", lock.track, threading.Thread())
         raises(RuntimeError, "start it", lock.track, multiprocessing.Process())
     raises(CoordinationError, "already released", lock.track, started(threading.Thread()))
+
+
+def case_timeouts():
+    """A handle can end before its job. The job keeps the lock, and a wait for it is reported."""
+    def pay():
+        os.read(reader, 1)
+
+    def kill(lock):
+        with lock.track(subprocess.Popen(script, shell=True, stdin=reader, stdout=subprocess.PIPE)) as shell:
+            shell.stdout.readline()
+            shell.kill()
+
+    def terminate(lock):
+        with ThreadPool(1) as own:
+            lock.track(own.apply_async(lambda: (paying.set(), pay())))
+            paying.wait()
+
+    async def kill_async(lock):
+        shell = await lock.track(asyncio.create_subprocess_shell(script, stdin=reader, stdout=subprocess.PIPE))
+        await shell.stdout.readline()
+        shell.terminate()
+        while shell.returncode is None:
+            await asyncio.sleep(0.01)
+        shell._transport.close()
+
+    async def time_out(lock, start):
+        with suppress(asyncio.TimeoutError, ValueError):
+            await asyncio.wait_for(lock.track(start()), 0.1)
+
+    def run(work):
+        with client.lock(name) as lock:
+            if coroutine := work(lock):
+                asyncio.run(coroutine)
+            ended.set()
+
+    (reader, writer), paying, pool = os.pipe(), threading.Event(), ThreadPoolExecutor()
+    script = "trap '' TERM; exec 3<&0; (echo; head -c1 <&3 >/dev/null) & trap - TERM; wait"
+    starts = (
+        lambda: asyncio.wrap_future(pool.submit(pay)), lambda: asyncio.get_running_loop().run_in_executor(pool, pay),
+        lambda: asyncio.gather(asyncio.wrap_future(pool.submit(pay)), asyncio.to_thread(int, "x")))
+    for work in (kill, terminate, kill_async, *(functools.partial(time_out, start=start) for start in starts)):
+        ended = threading.Event()
+        with mock.patch.object(logging.getLogger("coordination"), "warning", side_effect=lambda *_: warned.set()):
+            warned, holder = threading.Event(), started(threading.Thread(target=run, args=[work]))
+            assert ended.wait(20) and warned.wait(20) and not other.try_lock(name), work
+        os.write(writer, b"x")
+        holder.join()
+        other.try_lock(name).release()
+
+    # The end of a pool's processes also ends their jobs.
+    with client.lock(name) as lock, multiprocessing.get_context("fork").Pool(1) as workers:
+        lock.track(workers.apply_async(os.read, (reader, 1)))
+
+    # A pool reports no failure itself.
+    with mock.patch.object(logging.getLogger("coordination"), "warning") as warning:
+        client.run_as_leader(name, lambda leadership: leadership.track(pool.submit(int, "x")))
+    assert "failed job" in warning.call_args.args[0]
 
 
 def case_untracked():

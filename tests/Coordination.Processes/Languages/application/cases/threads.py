@@ -53,7 +53,7 @@ async def case_threads():
                 assert attempts.pop() is None
 
 
-def case_timeouts():
+def case_abandoned():
     """A timeout does not wait for its thread, but the release does. A thread without an interruption keeps nothing."""
     import uvloop
 
