@@ -58,7 +58,7 @@ async def run_work(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock) -
     if interruption:
         raise interruption
     if task.cancelled() or task.exception():
-        lock._position.jobs.has_failed = True
+        lock._position.jobs.abandon()
     else:
         await lock._await_jobs().wait_async()
     return task

@@ -31,6 +31,12 @@ def follow_threads(jobs: Jobs) -> Jobs:
     return jobs
 
 
+def leave_threads(jobs: Jobs) -> None:
+    """The caller's next threads are no work of the lock, even while its release waits."""
+    if jobs in (entered := _entered.get()):
+        _entered.set(tuple(one for one in entered if one is not jobs))
+
+
 def _wrap(owner: object, name: str, follow: Callable[..., object]) -> None:
     if not hasattr(original := getattr(owner, name), "_follows_threads"):
         wrapper = functools.update_wrapper(functools.partial(follow, original), original)

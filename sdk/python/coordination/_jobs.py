@@ -28,6 +28,10 @@ class Job:
     is_running: Callable[[], object]
     #: The future through which a coroutine awaits a thread that the application has not tracked.
     awaited: "asyncio.Future[Any] | None" = None
+    #: Whether an exception has ended the holder's work while it ran.
+    is_abandoned: bool = False
+    #: Whether its event loop is stopped. The thread that releases may be the only one that can run it again.
+    is_paused: Callable[[], bool] = bool
 
 
 class Jobs:
@@ -35,8 +39,6 @@ class Jobs:
 
     def __init__(self) -> None:
         self.state: Literal["waiting", "held", "released"] = "waiting"
-        #: Whether an exception has ended the work, which can have left any await early.
-        self.has_failed = False
         #: The first exception of a tracked pool job. A pool reports none.
         self.failure: BaseException | None = None
         self._all: set[Job] = set()
@@ -58,12 +60,18 @@ class Jobs:
         if isinstance(handle, concurrent.futures.Future):
             handle.add_done_callback(self._record_failure)
 
+    def abandon(self) -> None:
+        """Called when an exception ends the work, which can have left any await early."""
+        for job in self._all.copy():
+            job.is_abandoned = True
+
     def find_running(self) -> list[Job]:
         """A thread that is not tracked counts only if its await was interrupted."""
-        return [one for one in self._all.copy() if (not one.awaited or self.has_failed or one.awaited.cancelled()) and one.is_running()]
+        return [one for one in self._all.copy() if (not one.awaited or one.is_abandoned or one.awaited.cancelled()) and one.is_running()]
 
     def has_tracked(self) -> bool:
-        return any(not job.awaited for job in self.find_running())
+        """Returns whether the caller of a release must wait."""
+        return any(not (job.awaited or job.is_paused()) for job in self.find_running())
 
     def _record_failure(self, job: "concurrent.futures.Future[Any]") -> None:
         self.failure = self.failure or (None if job.cancelled() else job.exception())
@@ -75,10 +83,11 @@ def _describe(handle: Any) -> Job:
     if isinstance(handle, threading.Thread):
         return Job(f"the thread {handle.name}", lambda: _is_working(handle))
     if asyncio.isfuture(handle):
-        parts = _find_parts(handle)
-        return Job(f"the task {getattr(handle, 'get_name', str)()}".strip(), lambda: any(map(_is_pending, parts)))
+        parts, loop, name = _find_parts(handle), handle.get_loop(), f"the task {getattr(handle, 'get_name', str)()}".strip()
+        return Job(name, lambda: any(map(_is_pending, parts)), is_paused=lambda: not (loop.is_running() or loop.is_closed()))
     if isinstance(handle, concurrent.futures.Future):
-        return Job("a pool job", lambda: not handle.done())
+        # `run_coroutine_threadsafe` creates its task later.
+        return Job("a pool job", lambda: any(map(_is_pending, _find_parts(handle))))
     if isinstance(handle, AsyncResult):
         # A result never becomes ready after `terminate`, which ends the processes of a pool, but not its threads.
         pool: Any = getattr(handle, "_pool", None)
@@ -101,8 +110,11 @@ def _is_pending(future: Any) -> bool:
 
 
 def _find_parts(future: Any) -> list[object]:
-    """The futures of `gather`, `wrap_future` and `run_in_executor` can end before the jobs behind them, which have no public name."""
-    callbacks = (callback for callback, _ in getattr(future, "_callbacks", None) or () if inspect.isfunction(callback))
-    sources = (inspect.getclosurevars(one).nonlocals.get("source") for one in callbacks if one.__module__ == "asyncio.futures")
-    parts = [one for one in sources if isinstance(one, concurrent.futures.Future)]
-    return [future, *parts, *(part for child in getattr(future, "_children", ()) for part in _find_parts(child))]
+    """Returns a future and the jobs behind it, which can outlast its cancellation or failure. They have no public name.
+
+    `gather` has children. `wrap_future`, `run_in_executor` and `run_coroutine_threadsafe` chain their result to a source.
+    """
+    callbacks = [*getattr(future, "_done_callbacks", ()), *(callback for callback, _ in getattr(future, "_callbacks", None) or ())]
+    links = (one for one in callbacks if inspect.isfunction(one) and one.__module__ == "asyncio.futures")
+    sources = [source for link in links if (source := inspect.getclosurevars(link).nonlocals.get("source"))]
+    return [future, *sources, *(part for child in getattr(future, "_children", ()) for part in _find_parts(child))]

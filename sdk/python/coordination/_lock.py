@@ -4,11 +4,12 @@ import sys
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
+from contextvars import copy_context
 from typing import Any, TypeVar, overload
 
-from ._awaited_threads import follow_threads
+from ._awaited_threads import follow_threads, leave_threads
 from ._cancellation import Cancellation
-from ._errors import CancelledError, LockLostError
+from ._errors import CancelledError, LockLostError, log
 from ._jobs import Jobs, Trackable
 from ._recipes.position import Owner, Position
 from ._tasks import settle, spawn
@@ -55,31 +56,39 @@ class BaseLock:
     @overload
     def track(self, job: J) -> J: ...
 
-    def track(self, job: object) -> object:
+    def track(self, job: Any) -> object:
         """Keeps the lock until a job has ended, even if your function or block ends earlier. Returns the job.
 
         It accepts a pool's future or result, a thread and a process. For a coroutine, task or future of asyncio, it returns a shield: a
         timeout or cancellation of the result does not reach the job.
         """
         jobs = self._position.jobs
-        if not (asyncio.iscoroutine(job) or asyncio.isfuture(job)):
+        if not (isinstance(job, Coroutine) or asyncio.isfuture(job)):
             jobs.track(job)
             return job
-        follow_threads(jobs)
-        task = asyncio.ensure_future(job)
+        if isinstance(job, Coroutine) and not is_on_event_loop():
+            job.close()
+            raise RuntimeError("no event loop runs that could start the coroutine; call track inside of a coroutine")
+        (context := copy_context()).run(follow_threads, jobs)
+        task = context.run(asyncio.create_task, job) if isinstance(job, Coroutine) else job
         try:
             jobs.track(task)
         except BaseException:
             if task is not job:
                 task.cancel()
             raise
-        task.add_done_callback(self._track_process)
-        return asyncio.shield(task)
+        task.add_done_callback(lambda _: self._finish(task, shield))
+        return (shield := asyncio.shield(task))
 
-    def _track_process(self, task: "asyncio.Future[Any]") -> None:
-        """`create_subprocess_exec` ends when its process begins."""
-        if not task.cancelled() and not task.exception() and isinstance(task.result(), asyncio.subprocess.Process):
-            self.track(task.result())
+    def _finish(self, task: "asyncio.Future[Any]", shield: "asyncio.Future[Any]") -> None:
+        if task.cancelled():
+            return
+        if not (error := task.exception()):
+            # `create_subprocess_exec` ends when its process begins.
+            if isinstance(task.result(), asyncio.subprocess.Process):
+                self.track(task.result())
+        elif shield.cancelled():
+            log.warning("A job of %s has failed after the wait for it had ended.", self.key, exc_info=error)
 
     def _check_held(self) -> None:
         if self._position.loss or not (self.remaining or self._position.leaving):
@@ -113,7 +122,9 @@ class BaseLock:
         :param is_success: Whether the tracked jobs may finish without a signal.
         """
         position, jobs = self._position, self._position.jobs
-        jobs.has_failed |= sys.exc_info()[1] not in (None, self._earlier_error)
+        if sys.exc_info()[1] not in (None, self._earlier_error):
+            jobs.abandon()
+        leave_threads(jobs)
         self._is_used = position.is_scoped = True
 
         async def release() -> None:

@@ -1,4 +1,4 @@
-import type { ChildProcess } from "node:child_process";
+import type { ChildProcess, PromiseWithChild } from "node:child_process";
 import type { Worker } from "node:worker_threads";
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController, isCausedBy } from "../signals.js";
@@ -100,6 +100,7 @@ export class Lock implements AsyncDisposable {
 
   /** Keeps the lock until a job has ended, even if your function ends earlier. Await the result to get its outcome. */
   track<T extends ChildProcess | Worker>(job: T): T;
+  track<T>(job: PromiseWithChild<T>): PromiseWithChild<T>;
   track<T>(job: PromiseLike<T>): Promise<T>;
   track(job: Job): Job {
     return this.jobs.track(job);

@@ -101,6 +101,18 @@ def case_timeouts():
         with suppress(asyncio.TimeoutError, ValueError):
             await asyncio.wait_for(lock.track(start()), 0.1)
 
+    async def roll_back():
+        try:
+            begun.set()
+            await asyncio.Future()
+        finally:
+            await asyncio.to_thread(pay)
+
+    def cancel_on_loop(lock):
+        job = lock.track(asyncio.run_coroutine_threadsafe(roll_back(), loop))
+        begun.wait()
+        job.cancel()
+
     def run(work):
         with client.lock(name) as lock:
             if coroutine := work(lock):
@@ -108,11 +120,13 @@ def case_timeouts():
             ended.set()
 
     (reader, writer), paying, pool = os.pipe(), threading.Event(), ThreadPoolExecutor()
-    script = "trap '' TERM; exec 3<&0; (echo; head -c1 <&3 >/dev/null) & trap - TERM; wait"
+    begun, loop = threading.Event(), asyncio.new_event_loop()
+    started(threading.Thread(target=loop.run_forever, daemon=True))
+    script = "exec 3<&0; (trap '' TERM; echo; head -c1 <&3 >/dev/null) & wait"
     starts = (
         lambda: asyncio.wrap_future(pool.submit(pay)), lambda: asyncio.get_running_loop().run_in_executor(pool, pay),
         lambda: asyncio.gather(asyncio.wrap_future(pool.submit(pay)), asyncio.to_thread(int, "x")))
-    for work in (kill, terminate, kill_async, *(functools.partial(time_out, start=start) for start in starts)):
+    for work in (kill, terminate, kill_async, cancel_on_loop, *(functools.partial(time_out, start=start) for start in starts)):
         ended = threading.Event()
         with mock.patch.object(logging.getLogger("coordination"), "warning", side_effect=lambda *_: warned.set()):
             warned, holder = threading.Event(), started(threading.Thread(target=run, args=[work]))
@@ -129,6 +143,32 @@ def case_timeouts():
     with mock.patch.object(logging.getLogger("coordination"), "warning") as warning:
         client.run_as_leader(name, lambda leadership: leadership.track(pool.submit(int, "x")))
     assert "failed job" in warning.call_args.args[0]
+
+
+def case_paused():
+    """A release does not block the thread that must run its task. A failure after a timeout is reported."""
+    async def pay():
+        await finish.wait()
+        raise KeyError
+
+    async def time_out():
+        with suppress(asyncio.TimeoutError):
+            await asyncio.wait_for(lock.track(task := asyncio.create_task(pay())), 0.01)
+        return task
+
+    loop, finish = asyncio.new_event_loop(), asyncio.Event()
+    loop.set_exception_handler(lambda *_: None)
+    with client.lock(name) as lock:
+        raises(RuntimeError, "no event loop", lock.track, pay())
+        raises(TypeError, "track needs", lock.track, (one for one in ()))
+        task = loop.run_until_complete(time_out())
+    assert not other.try_lock(name, wait=0.1)
+    with mock.patch.object(logging.getLogger("coordination"), "warning") as warning:
+        finish.set()
+        loop.run_until_complete(asyncio.wait([task]))
+    assert any("has failed" in call.args[0] for call in warning.call_args_list)
+    other.try_lock(name, wait=20).release()
+    loop.close()
 
 
 def case_untracked():

@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from coordination import AsyncClient
 
-from .common import assert_released, client, endpoints, is_held, name, other
+from .common import client, endpoints, is_held, name, other
 
 
 async def case_threads():
@@ -73,9 +73,15 @@ def case_abandoned():
                         with suppress(asyncio.TimeoutError):
                             await work()
                 was_held = is_held()
+
+                # A thread that starts after the block is no work, even if its await is interrupted.
+                loop.run_in_executor(None, (finish := threading.Event()).wait).cancel()
+                loop.run_in_executor(None, finish.wait)
                 os.write(writer, b"x")
-                assert was_held, (loop, work)
-                assert_released()
+                lock = other.try_lock(name, wait=20)
+                finish.set()
+                assert was_held and lock, (loop, work)
+                lock.release()
             async with own.lock(name):
                 loop.run_in_executor(None, (finish := threading.Event()).wait)
             lock = other.try_lock(name)
