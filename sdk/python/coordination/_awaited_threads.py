@@ -7,9 +7,9 @@ import asyncio
 import functools
 import importlib
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from concurrent.futures import Executor, Future
-from contextvars import ContextVar
+from contextvars import ContextVar, copy_context
 from typing import Any
 
 from ._jobs import Job, Jobs
@@ -18,6 +18,9 @@ from ._jobs import Job, Jobs
 _NESTING_MAX = 100
 
 _entered: ContextVar[tuple[Jobs, ...]] = ContextVar("coordination_jobs", default=())
+
+# The locks that track the coroutine of this task. Its threads are part of that job.
+_tracking: ContextVar[tuple[Jobs, ...]] = ContextVar("coordination_tracking", default=())
 
 
 def follow_threads(jobs: Jobs) -> Jobs:
@@ -29,6 +32,14 @@ def follow_threads(jobs: Jobs) -> Jobs:
             _wrap(sys.modules.get("anyio.to_thread") or importlib.import_module("anyio.to_thread"), "run_sync", _run_sync)
         _entered.set((*(one for one in _entered.get() if one is not jobs and one.state != "released"), jobs)[-_NESTING_MAX:])
     return jobs
+
+
+def start_tracked(jobs: Jobs, coroutine: Coroutine[Any, Any, Any]) -> "asyncio.Task[Any]":
+    def start() -> "asyncio.Task[Any]":
+        _tracking.set((*_tracking.get(), follow_threads(jobs))[-_NESTING_MAX:])
+        return asyncio.create_task(coroutine)
+
+    return copy_context().run(start)
 
 
 def leave_threads(jobs: Jobs) -> None:
@@ -74,7 +85,7 @@ def _is_under_lock() -> bool:
 
 def _add(job: "Future[Any]", awaited: "asyncio.Future[Any]") -> "asyncio.Future[Any]":
     for jobs in _entered.get():
-        jobs.add(Job("a thread whose await was interrupted", lambda: not job.done(), awaited))
+        jobs.add(Job("a thread that a task has started under it", lambda: not job.done(), awaited, jobs in _tracking.get()))
     return awaited
 
 

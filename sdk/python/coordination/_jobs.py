@@ -5,7 +5,7 @@ import concurrent.futures
 import inspect
 import subprocess
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from multiprocessing.pool import AsyncResult
 from multiprocessing.process import BaseProcess
@@ -16,7 +16,7 @@ from ._processes import ProcessTree, is_alive
 
 Trackable = Union[
     "concurrent.futures.Future[Any]", "AsyncResult[Any]", threading.Thread, "subprocess.Popen[Any]", asyncio.subprocess.Process,
-    BaseProcess]
+    BaseProcess, Iterator[Any]]
 
 # A leader can track any number of jobs. After this many further ones, the ended ones are removed.
 _PRUNE_JOBS = 100
@@ -28,8 +28,8 @@ class Job:
     is_running: Callable[[], object]
     #: The future through which a coroutine awaits a thread that the application has not tracked.
     awaited: "asyncio.Future[Any] | None" = None
-    #: Whether an exception has ended the holder's work while it ran.
-    is_abandoned: bool = False
+    #: Whether such a thread counts without a cancellation: a tracked coroutine has started it, or the holder's work has failed.
+    counts: bool = False
     #: Whether its event loop is stopped. The thread that releases may be the only one that can run it again.
     is_paused: Callable[[], bool] = bool
 
@@ -63,11 +63,11 @@ class Jobs:
     def abandon(self) -> None:
         """Called when an exception ends the work, which can have left any await early."""
         for job in self._all.copy():
-            job.is_abandoned = True
+            job.counts = True
 
     def find_running(self) -> list[Job]:
         """A thread that is not tracked counts only if its await was interrupted."""
-        return [one for one in self._all.copy() if (not one.awaited or one.is_abandoned or one.awaited.cancelled()) and one.is_running()]
+        return [one for one in self._all.copy() if (not one.awaited or one.counts or one.awaited.cancelled()) and one.is_running()]
 
     def has_tracked(self) -> bool:
         """Returns whether the caller of a release must wait."""
@@ -88,13 +88,19 @@ def _describe(handle: Any) -> Job:
     if isinstance(handle, concurrent.futures.Future):
         # `run_coroutine_threadsafe` creates its task later.
         return Job("a pool job", lambda: any(map(_is_pending, _find_parts(handle))))
+    if inspect.isgenerator(handle) and handle.gi_frame and handle.gi_code.co_name == "result_iterator":
+        # `Executor.map` has submitted all its jobs.
+        futures = list(handle.gi_frame.f_locals["fs"])
+        return Job("the jobs of a map", lambda: any(map(_is_pending, futures)))
+    if hasattr(handle, "dead"):
+        return Job("a greenlet", lambda: not handle.dead)
     if isinstance(handle, AsyncResult):
         # A result never becomes ready after `terminate`, which ends the processes of a pool, but not its threads.
         pool: Any = getattr(handle, "_pool", None)
         return Job("a pool job", lambda: not handle.ready() and any(map(_is_working, (pool._result_handler, *pool._pool))))
     if isinstance(handle, BaseProcess | asyncio.subprocess.Process) or hasattr(handle, "poll"):
         return Job(f"the process {handle.pid}", ProcessTree(handle).is_running)
-    raise TypeError("track needs a coroutine, task, future, thread, process, or a result of multiprocessing")
+    raise TypeError("track needs a coroutine, task, future, thread, greenlet, process, or the result of a pool")
 
 
 def _is_working(worker: object) -> bool:
@@ -112,9 +118,10 @@ def _is_pending(future: Any) -> bool:
 def _find_parts(future: Any) -> list[object]:
     """Returns a future and the jobs behind it, which can outlast its cancellation or failure. They have no public name.
 
-    `gather` has children. `wrap_future`, `run_in_executor` and `run_coroutine_threadsafe` chain their result to a source.
+    `gather` has children, and `shield` an inner task. `wrap_future`, `run_in_executor` and `run_coroutine_threadsafe` have a source.
     """
     callbacks = [*getattr(future, "_done_callbacks", ()), *(callback for callback, _ in getattr(future, "_callbacks", None) or ())]
-    links = (one for one in callbacks if inspect.isfunction(one) and one.__module__ == "asyncio.futures")
-    sources = [source for link in links if (source := inspect.getclosurevars(link).nonlocals.get("source"))]
-    return [future, *sources, *(part for child in getattr(future, "_children", ()) for part in _find_parts(child))]
+    links = (one for one in callbacks if inspect.isfunction(one) and one.__module__ in ("asyncio.futures", "asyncio.tasks"))
+    variables = [inspect.getclosurevars(link).nonlocals for link in links]
+    sources = (one[name] for one in variables for name in ("source", "inner") if one.get(name, future) is not future)
+    return [future, *(part for child in (*sources, *getattr(future, "_children", ())) for part in _find_parts(child))]

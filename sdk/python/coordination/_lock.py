@@ -4,10 +4,9 @@ import sys
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from contextvars import copy_context
 from typing import Any, TypeVar, overload
 
-from ._awaited_threads import follow_threads, leave_threads
+from ._awaited_threads import follow_threads, leave_threads, start_tracked
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
 from ._jobs import Jobs, Trackable
@@ -69,8 +68,7 @@ class BaseLock:
         if isinstance(job, Coroutine) and not is_on_event_loop():
             job.close()
             raise RuntimeError("no event loop runs that could start the coroutine; call track inside of a coroutine")
-        (context := copy_context()).run(follow_threads, jobs)
-        task = context.run(asyncio.create_task, job) if isinstance(job, Coroutine) else job
+        task = start_tracked(jobs, job) if isinstance(job, Coroutine) else job
         try:
             jobs.track(task)
         except BaseException:

@@ -2,7 +2,7 @@ import { ChildProcess } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import type { Context } from "../context.js";
-import { CoordinationError } from "../errors.js";
+import { CoordinationError, ignore } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after } from "../time.js";
 import { describeChild, findKilled, followTree } from "./children.js";
@@ -35,18 +35,26 @@ export class Jobs {
     return this.#running.size === 0;
   }
 
-  track(job: Job): Job {
+  track(start: Job | (() => Job)): Job {
     if (this.#isClosed) {
-      throw new CoordinationError("the lock is already released; track a job before your function returns");
+      const error = new CoordinationError(`${this.key} is already released; track a job before your function ends`);
+      if (typeof start !== "function") {
+        // A caller such as `Promise.all` can drop the error. The job's own failure must not end the process.
+        this.context.warn("a job runs without its lock; pass a function to track, which then does not start it", error);
+        void Promise.resolve(start).catch(ignore);
+      }
+
+      throw error;
     }
 
+    const job = typeof start === "function" ? start() : start;
     if (job instanceof ChildProcess || job instanceof Worker) {
       this.#add(describeChild(job), followTree(job));
       return job;
     }
 
     if (typeof job?.then !== "function") {
-      throw new TypeError("track needs a promise, a child process or a worker thread");
+      throw new TypeError("track needs a promise, a child process or a worker thread, or a function that returns one");
     }
 
     // The promises of `exec` and `execFile` reject at a timeout or an abort, while their process still works.

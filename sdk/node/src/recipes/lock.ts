@@ -98,11 +98,14 @@ export class Lock implements AsyncDisposable {
     return this.#releasing !== undefined;
   }
 
-  /** Keeps the lock until a job has ended, even if your function ends earlier. Await the result to get its outcome. */
-  track<T extends ChildProcess | Worker>(job: T): T;
-  track<T>(job: PromiseWithChild<T>): PromiseWithChild<T>;
-  track<T>(job: PromiseLike<T>): Promise<T>;
-  track(job: Job): Job {
+  /**
+   * Keeps the lock until a job has ended, even if your function ends earlier. Await the result to get its outcome.
+   * Prefer a function that starts the job: after the release, it is not called.
+   */
+  track<T extends ChildProcess | Worker>(job: T | (() => T)): T;
+  track<T>(job: PromiseWithChild<T> | (() => PromiseWithChild<T>)): PromiseWithChild<T>;
+  track<T>(job: PromiseLike<T> | (() => PromiseLike<T>)): Promise<T>;
+  track(job: Job | (() => Job)): Job {
     return this.jobs.track(job);
   }
 

@@ -240,10 +240,11 @@ await {
     ]) {
       for (const [run, isSignalled] of ends) {
         const { call, lock, job } = await new Promise((resolve) => {
-          const own = run((held) => void resolve({ call: own, lock: held, job: held.track(start()) }));
+          const own = run((held) => void resolve({ call: own, lock: held, job: held.track(start) }));
         });
         await assertHeldUntil(call, () => (equal(lock.signal.aborted, isSignalled), finish(job)));
-        throws(() => lock.track(Promise.resolve()), /already released/);
+        throws(() => lock.track(() => ok(false)), /already released/);
+        throws(() => lock.track(Promise.reject(new Error("late"))), /already released/);
       }
     }
 

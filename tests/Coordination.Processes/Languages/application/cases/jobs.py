@@ -57,6 +57,7 @@ def case_tracked():
     with ThreadPoolExecutor() as pool, ThreadPool(1) as older:
         for start in (
             lambda: started(multiprocessing.get_context("fork").Process(target=pay)), lambda: pool.submit(pay),
+            lambda: pool.map(lambda _: pay(), [1]),
             lambda: started(threading.Thread(target=pay, daemon=True)), lambda: older.apply_async(pay),
             lambda: subprocess.Popen(["head", "-c1"], stdin=reader, stdout=subprocess.DEVNULL),
         ):
@@ -101,6 +102,9 @@ def case_timeouts():
         with suppress(asyncio.TimeoutError, ValueError):
             await asyncio.wait_for(lock.track(start()), 0.1)
 
+    async def fail_beside_thread():
+        await asyncio.gather(asyncio.get_running_loop().run_in_executor(pool, pay), asyncio.to_thread(int, "x"))
+
     async def roll_back():
         try:
             begun.set()
@@ -125,7 +129,8 @@ def case_timeouts():
     script = "exec 3<&0; (trap '' TERM; echo; head -c1 <&3 >/dev/null) & wait"
     starts = (
         lambda: asyncio.wrap_future(pool.submit(pay)), lambda: asyncio.get_running_loop().run_in_executor(pool, pay),
-        lambda: asyncio.gather(asyncio.wrap_future(pool.submit(pay)), asyncio.to_thread(int, "x")))
+        lambda: asyncio.gather(asyncio.wrap_future(pool.submit(pay)), asyncio.to_thread(int, "x")),
+        lambda: asyncio.shield(asyncio.wrap_future(pool.submit(pay))), fail_beside_thread)
     for work in (kill, terminate, kill_async, cancel_on_loop, *(functools.partial(time_out, start=start) for start in starts)):
         ended = threading.Event()
         with mock.patch.object(logging.getLogger("coordination"), "warning", side_effect=lambda *_: warned.set()):
@@ -133,7 +138,7 @@ def case_timeouts():
             assert ended.wait(20) and warned.wait(20) and not other.try_lock(name), work
         os.write(writer, b"x")
         holder.join()
-        other.try_lock(name).release()
+        other.try_lock(name, wait=20).release()
 
     # The end of a pool's processes also ends their jobs.
     with client.lock(name) as lock, multiprocessing.get_context("fork").Pool(1) as workers:
