@@ -19,7 +19,7 @@ internal static class ElectionsCommand
             + "  coordctl elections elections/orders --hand-over orders-2",
         Flags =
         [
-            Flag.Text("hand-over", "the proposal or the lease of a candidate that shall become the leader"),
+            Flag.Text("hand-over", "the proposal, lease or host name of a candidate that shall become the leader"),
             Flag.Duration("wait", "with --hand-over: how long to wait until the candidate leads", "30s"),
         ],
     };
@@ -98,7 +98,7 @@ internal static class ElectionsCommand
         try
         {
             var (candidates, _) = await WaiterKeys.ReadAsync(store, $"{election}/", stop);
-            return candidates.Exists(candidate => Handover.HasName(candidate, name));
+            return Handover.FindNamed(candidates, name).Count > 0;
         }
         catch (RequestRefusedException refusal) when (refusal.Error == CoordinationError.PermissionDenied)
         {

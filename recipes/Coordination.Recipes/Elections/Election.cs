@@ -80,7 +80,9 @@ public sealed class Election
     /// Hands the leadership over to a candidate, and waits until it leads. The leader is asked to resign (see
     /// <see cref="Leadership.HandoverToken"/>) only when the candidate has accepted and is the next one in the queue.
     /// </summary>
-    /// <param name="candidate">The proposal of the candidate, or its lease in hexadecimal digits.</param>
+    /// <param name="candidate">
+    /// The proposal of the candidate, or its lease in hexadecimal digits. For a generated proposal, the machine's name is sufficient.
+    /// </param>
     /// <param name="timeout">The time for the handover, including the time in which the leader stops its work.</param>
     /// <param name="cancellationToken">Cancels the wait and the request. A leader that has begun to resign continues.</param>
     /// <returns>The new leader.</returns>

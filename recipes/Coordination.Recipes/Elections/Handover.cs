@@ -5,9 +5,15 @@ internal sealed class Handover(CoordinationNamespace store, Election election)
 {
     private readonly Key _key = election.Name.Append(SuccessionKeys.Handover);
 
-    /// <summary>Returns whether a name is the proposal or the lease of a candidate.</summary>
-    public static bool HasName(KeyValue candidate, string name) =>
-        candidate.Value == name || name.Equals(candidate.Lease.ToString(), StringComparison.OrdinalIgnoreCase);
+    /// <summary>
+    /// Returns the candidates that have a name as their proposal or lease. If there are none, it returns those with a generated proposal on
+    /// the machine of that name, because earlier releases proposed the machine's name.
+    /// </summary>
+    public static List<KeyValue> FindNamed(List<KeyValue> queue, string name)
+    {
+        var named = queue.FindAll(key => key.Value == name || name.Equals(key.Lease.ToString(), StringComparison.OrdinalIgnoreCase));
+        return named.Count > 0 ? named : queue.FindAll(key => UniqueId.FindMachine(key.Value.ToString()) == name);
+    }
 
     /// <inheritdoc cref="Election.HandOverAsync"/>
     public async Task<Leader> RunAsync(string candidate, TimeSpan timeout, CancellationToken cancellationToken)
@@ -58,12 +64,14 @@ internal sealed class Handover(CoordinationNamespace store, Election election)
         .KeyValues);
 
     private KeyValue Choose(List<KeyValue> queue, string name) =>
-        queue.FindAll(key => HasName(key, name)) switch
+        FindNamed(queue, name) switch
         {
             [var only] => only,
             [] when queue.Count == 0 => throw new InvalidOperationException($"The election {election.Name} has no candidates."),
             [] => throw new InvalidOperationException(
                 $"The election {election.Name} has no candidate '{name}'. It has {string.Join(", ", queue.Select(NameOf))}."),
+            var several when several[0].Value != name => throw new InvalidOperationException(
+                $"Several candidates of {election.Name} run on '{name}'. Name one of them: {string.Join(", ", several.Select(NameOf))}."),
             var several => throw new InvalidOperationException(
                 $"Several candidates of {election.Name} have the proposal '{name}'. Name one by its lease: "
                 + $"{string.Join(", ", several.Select(static key => key.Lease))}."),

@@ -59,7 +59,7 @@ internal sealed class HostedElection(string name)
         {
             Campaign = campaign.RunAsync,
             Traffic = registrations.Length == 0 ? null : new LeaderTraffic(registrations, settings.HandoverTimeout),
-            ProposesId = settings.Proposal == Environment.MachineName,
+            ProposesId = settings.HasDefaultProposal,
         };
 
         async Task WorkAsync(Leadership leadership, CancellationToken token)

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Coordination.Recipes;
 
-/// <summary>Generates ids for instances without one. Thread-safe.</summary>
+/// <summary>Generates ids for instances and candidates without one. Thread-safe.</summary>
 internal static class UniqueId
 {
     private const int RandomDigits = 12;
@@ -17,6 +17,13 @@ internal static class UniqueId
         string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}-{Process}-{Interlocked.Increment(ref _last)}");
 
     /// <summary>Returns the process of a registration; null if it is unknown. Earlier releases have it only in generated ids.</summary>
-    public static string? FindProcess(ServiceInstance instance) => instance.Process
-        ?? (instance.Id.Split('-') is [_, .., { Length: RandomDigits } random, _] && random.All(char.IsAsciiHexDigit) ? random : null);
+    public static string? FindProcess(ServiceInstance instance) => instance.Process ?? Split(instance.Id)?.Process;
+
+    /// <summary>Returns the machine's name in a generated id; null for other ids.</summary>
+    public static string? FindMachine(string id) => Split(id)?.Machine;
+
+    private static (string Machine, string Process)? Split(string id) =>
+        id.Split('-') is [_, .., { Length: RandomDigits } random, _] parts && random.All(char.IsAsciiHexDigit)
+            ? (string.Join('-', parts[..^2]), random)
+            : null;
 }

@@ -8,7 +8,7 @@ internal sealed class ShardWorker(
 {
     private static readonly TimeSpan RefusedDelay = TimeSpan.FromSeconds(1);
 
-    private readonly Value _proposal = $"{Environment.MachineName}:{Environment.ProcessId}";
+    private readonly Value _proposal = UniqueId.Next();
 
     /// <summary>The kind of the last failure of a campaign. All shards usually fail together, and it is logged once.</summary>
     private string? _logged;
