@@ -10,6 +10,9 @@ internal sealed class CoordinationLocks(CoordinationNamespace store) : ICoordina
         string name, TimeSpan timeout = default, LockOptions? options = null, CancellationToken cancellationToken = default) =>
         AsInterfaceAsync(MutexOf(name, options).TryAcquireAsync(timeout, cancellationToken));
 
+    public Task<LockHolderInfo?> FindHolderAsync(string name, CancellationToken cancellationToken = default) =>
+        MutexOf(name, options: null).FindHolderAsync(cancellationToken);
+
     private static async Task<ILockHandle?> AsInterfaceAsync(Task<LockHandle?> acquired) => await acquired.ConfigureAwait(false);
 
     private DistributedMutex MutexOf(string name, LockOptions? options) => new(store, ShortNames.Expand(ShortNames.Locks, name), options);

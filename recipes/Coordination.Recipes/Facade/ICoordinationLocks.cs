@@ -25,4 +25,12 @@ public interface ICoordinationLocks
     /// <exception cref="UnavailableException">No server responded, so it is unknown whether the lock is available.</exception>
     Task<ILockHandle?> TryAcquireAsync(
         string name, TimeSpan timeout = default, LockOptions? options = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns the holder of a lock; null if there is none. The lock can have another holder when the call returns.</summary>
+    /// <param name="name">The name of the lock, without <c>locks/</c>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    /// <exception cref="NotSupportedException">An implementation outside of this package lacks the method.</exception>
+    Task<LockHolderInfo?> FindHolderAsync(string name, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(FindHolderAsync)}.");
 }

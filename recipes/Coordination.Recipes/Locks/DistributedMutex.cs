@@ -13,6 +13,7 @@ namespace Coordination.Recipes;
 /// </code></example>
 public sealed class DistributedMutex
 {
+    private readonly CoordinationNamespace _store;
     private readonly SelfWaitCheck _selfWait;
     private readonly TimeProvider _time;
     private volatile LeaseLock _lock;
@@ -26,7 +27,7 @@ public sealed class DistributedMutex
     {
         ArgumentNullException.ThrowIfNull(store);
         options = (options ?? LockOptions.Default).Check();
-        _time = options.TimeProvider;
+        (_store, _time) = (store, options.TimeProvider);
         _selfWait = new SelfWaitCheck(store, name);
         var prefix = RecipeName.Prefix(name);
         var delayMarker = name.Append(WaiterKeys.DelaySuffix);
@@ -91,6 +92,14 @@ public sealed class DistributedMutex
         var (holder, _) = await AcquireKeyForLeaseAsync(lease, cancellationToken).ConfigureAwait(false);
         return (holder.Key, new FencingToken(holder.Revision));
     }
+
+    /// <summary>Returns the holder; null if there is none. During a lock delay, that is the waiter whose turn it is.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public async Task<LockHolderInfo?> FindHolderAsync(CancellationToken cancellationToken = default) =>
+        await LockHolderInfo.ReadAsync(_store, _lock.Name, static _ => 1, cancellationToken).ConfigureAwait(false) is [var holder]
+            ? holder
+            : null;
 
     /// <summary>Like <see cref="AcquireForLeaseAsync"/>; also returns the revision at which the lock became available.</summary>
     internal async Task<(OwnedKey Holder, long Revision)> AcquireKeyForLeaseAsync(LeaseId lease, CancellationToken cancellationToken)

@@ -9,6 +9,8 @@ namespace Coordination.Recipes;
 /// </summary>
 public sealed class DistributedReaderWriterLock
 {
+    private readonly CoordinationNamespace _store;
+    private readonly Key _name;
     private readonly LeaseLock _readers;
     private readonly LeaseLock _writers;
     private readonly SelfWaitCheck _selfWait;
@@ -24,6 +26,7 @@ public sealed class DistributedReaderWriterLock
         options = (options ?? LockOptions.Default).Check();
         var prefix = RecipeName.Prefix(name);
         var write = prefix.Append("write/");
+        (_store, _name) = (store, name);
         _selfWait = new SelfWaitCheck(store, name);
         _readers = new LeaseLock(store, prefix.Append("read/"), new WaiterQueue(store, KeyRange.Prefix(write)), options);
         _writers = new LeaseLock(store, write, new WaiterQueue(store, KeyRange.Prefix(prefix)), options);
@@ -62,4 +65,12 @@ public sealed class DistributedReaderWriterLock
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
     public Task<LockHandle?> TryAcquireWriteAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
         _selfWait.TrackAsync(_writers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
+
+    /// <summary>Returns the writer that holds the lock, or its readers, the oldest first.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public Task<IReadOnlyList<LockHolderInfo>> GetHoldersAsync(CancellationToken cancellationToken = default) =>
+        LockHolderInfo.ReadAsync(_store, _name, queue => Math.Max(1, queue.TakeWhile(IsReader).Count()), cancellationToken);
+
+    private bool IsReader(KeyValue waiter) => waiter.Key == _readers.KeyOf(waiter.Lease);
 }

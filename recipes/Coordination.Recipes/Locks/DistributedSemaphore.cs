@@ -8,6 +8,8 @@ namespace Coordination.Recipes;
 /// </summary>
 public sealed class DistributedSemaphore
 {
+    private readonly CoordinationNamespace _store;
+    private readonly int _permits;
     private readonly LeaseLock _lock;
     private readonly SelfWaitCheck _selfWait;
 
@@ -22,6 +24,7 @@ public sealed class DistributedSemaphore
         ArgumentNullException.ThrowIfNull(store);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(permits);
         var prefix = RecipeName.Prefix(name);
+        (_store, _permits) = (store, permits);
         _selfWait = new SelfWaitCheck(store, name, permits);
         _lock = new LeaseLock(
             store, prefix, new WaiterQueue(store, KeyRange.Prefix(prefix), permits), (options ?? LockOptions.Default).Check());
@@ -43,4 +46,10 @@ public sealed class DistributedSemaphore
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether a permit is available.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
         _selfWait.TrackAsync(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
+
+    /// <summary>Returns the holders of permits, the oldest first.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public Task<IReadOnlyList<LockHolderInfo>> GetHoldersAsync(CancellationToken cancellationToken = default) =>
+        LockHolderInfo.ReadAsync(_store, _lock.Name, _ => _permits, cancellationToken);
 }
