@@ -12,7 +12,10 @@ public interface ILockHandle : IAsyncDisposable
     /// <summary>Gets the fencing token. It is greater than the tokens of all earlier holders.</summary>
     FencingToken FencingToken { get; }
 
-    /// <summary>Gets a token that is cancelled when the lock is released or may be lost, before another process can acquire it.</summary>
+    /// <summary>
+    /// Gets a token that is cancelled when the lock is released or may be lost, before another process can acquire it. The end of the
+    /// <see cref="LockOptions.MaxHoldTime"/> counts as a loss, but the lock stays held until the handle is disposed.
+    /// </summary>
     CancellationToken LostToken { get; }
 
     /// <summary>Gets a value that indicates whether the lock was released or may be lost. It never becomes false again.</summary>

@@ -115,6 +115,11 @@ internal sealed class LeaseLock(
         new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider, options.Table)
             .TryAcquireAsync(KeyOf(lease), lease, value, wait, cancellationToken);
 
+    /// <summary>Starts the maximum hold time of a new holder. Returns null if the lock has none.</summary>
+    public HoldLimit? TryLimit(KeyOwnership ownership) => options.MaxHoldTime is { } limit && limit != Timeout.InfiniteTimeSpan
+        ? new HoldLimit(store, Name, ownership, limit, Time)
+        : null;
+
     /// <summary>Returns the key of the waiter with a lease.</summary>
     public Key KeyOf(LeaseId lease)
     {

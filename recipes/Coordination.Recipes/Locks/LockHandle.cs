@@ -34,12 +34,16 @@ public sealed class LockHandle : ILockHandle
 
     /// <summary>
     /// Gets a token that is cancelled when the lock may be lost, before another process can acquire it; after a pause of this process, as
-    /// soon as it runs again. Releasing the lock also cancels it, unless the lock uses the caller's lease.
+    /// soon as it runs again. Releasing the lock also cancels it, unless the lock uses the caller's lease. So does the end of the
+    /// <see cref="LockOptions.MaxHoldTime"/>.
     /// </summary>
-    public CancellationToken LostToken => _ownership.LostToken;
+    public CancellationToken LostToken => _hold.Limit?.Token ?? _ownership.LostToken;
 
-    /// <summary>Gets a value that indicates whether the lock was released or may be lost. It never becomes false again.</summary>
-    public bool IsLost => Volatile.Read(ref _isReleased) != 0 || _ownership.IsLost;
+    /// <summary>
+    /// Gets a value that indicates whether the lock was released, may be lost, or has exceeded its <see cref="LockOptions.MaxHoldTime"/>.
+    /// It never becomes false again.
+    /// </summary>
+    public bool IsLost => !BlocksWaiters || _hold.Limit is { IsExceeded: true };
 
     /// <summary>Gets the time for which the lock is held without another renewal of its lease; zero when it is lost.</summary>
     public TimeSpan Remaining => IsLost ? TimeSpan.Zero : _ownership.Remaining;
@@ -55,6 +59,9 @@ public sealed class LockHandle : ILockHandle
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Condition IsHeld => HeldCondition;
 
+    /// <summary>Gets a value that indicates whether the lock is held, also beyond its maximum hold time.</summary>
+    internal bool BlocksWaiters => Volatile.Read(ref _isReleased) == 0 && !_ownership.IsLost;
+
     /// <summary>Writes keys in a transaction that succeeds only if the lock is still held.</summary>
     /// <param name="operations">The operations.</param>
     /// <param name="cancellationToken">Cancels the wait; the operation may still take effect.</param>
@@ -65,6 +72,12 @@ public sealed class LockHandle : ILockHandle
     /// <exception cref="UnavailableException">No server responded in time. Nothing was changed.</exception>
     public async Task<TransactionResult> WriteAsync(IReadOnlyList<Operation> operations, CancellationToken cancellationToken = default)
     {
+        if (_hold.Limit is { IsExceeded: true, Limit: var limit })
+        {
+            throw new LockLostException(
+                $"The lock with token {FencingToken} has exceeded its MaxHoldTime of {limit}. Nothing was written; dispose the handle.");
+        }
+
         var result = await _store.KeyValues.When(HeldCondition).Then([.. operations]).CommitAsync(cancellationToken).ConfigureAwait(false);
         return result.Succeeded
             ? result

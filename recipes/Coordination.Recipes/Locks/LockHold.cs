@@ -29,6 +29,7 @@ internal sealed class LockHold
         (_owner, _entry, Ownership, _hasBorrowedLease) = (owner, entry, ownership, hasBorrowedLease);
         (_joined, _acquired) = (joined.UtcDateTime, owner.Time.GetTimestamp());
         _description = owner.Time.CreateTimer(static hold => ((LockHold)hold!).Describe(), this, DescribedAfter, Timeout.InfiniteTimeSpan);
+        Limit = owner.TryLimit(ownership);
         if (owner.IsElection)
         {
             _leadership = new CountedLeadership(owner.Name, ownership.LostToken);
@@ -41,8 +42,12 @@ internal sealed class LockHold
 
     public KeyOwnership Ownership { get; }
 
+    /// <summary>Gets the maximum hold time; null if there is none.</summary>
+    public HoldLimit? Limit { get; }
+
     public ValueTask ReleaseAsync()
     {
+        Limit?.Stop();
         _description.Dispose();
         Ownership.StopWatching();
         if (_leadership is null)

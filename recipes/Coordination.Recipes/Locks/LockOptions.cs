@@ -23,6 +23,15 @@ public sealed record LockOptions
     /// <value>The default is zero: the next waiter acquires the lock immediately.</value>
     public TimeSpan LockDelay { get; init; }
 
+    /// <summary>
+    /// Gets the time after an acquisition at which the holder's work is cancelled. The handle then behaves as if the lock was lost: its
+    /// <see cref="LockHandle.LostToken"/> is cancelled, and its writes fail. The lock stays held until the handle is disposed, because the
+    /// work can still be running. From 1 millisecond to 49 days. <see cref="Timeout.InfiniteTimeSpan"/> declares that the lock is meant to
+    /// be held for as long as the process runs, so that <c>coordctl doctor</c> does not report it.
+    /// </summary>
+    /// <value>The default is null: no limit.</value>
+    public TimeSpan? MaxHoldTime { get; init; }
+
     /// <summary>Gets the clock of timeouts. Leases use the client's clock.</summary>
     /// <value>The default is <see cref="TimeProvider.System"/>.</value>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
@@ -37,6 +46,11 @@ public sealed record LockOptions
     {
         Durations.ThrowIfNoTimeToLive(TimeToLive, nameof(TimeToLive));
         DurationLimits.Check(LockDelay, TimeSpan.Zero, Durations.TimeToLiveMax);
+        if (MaxHoldTime is { } limit && limit != Timeout.InfiniteTimeSpan)
+        {
+            DurationLimits.Check(limit, DurationLimits.TimerMin, DurationLimits.TimerMax, nameof(MaxHoldTime));
+        }
+
         return this;
     }
 }

@@ -67,7 +67,7 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
 
         public bool IsReader => isReader;
 
-        public bool IsHeld => _result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result.IsLost: false };
+        public bool IsHeld => _result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result.BlocksWaiters: true };
 
         /// <summary>
         /// Drops a result that holds no lock, and returns whether it has. A handle refers to the flow before its acquisition, so a loop
