@@ -20,6 +20,13 @@ internal static class RecipeTelemetry
     private static readonly Histogram<double> LockWaits =
         CreateHistogram("coordination.lock.wait.duration", "The time until a lock was acquired.");
 
+    /// <summary>Separate from <see cref="LockWaits"/>, whose count is the number of acquisitions in released dashboards.</summary>
+    private static readonly Histogram<double> FailedLockWaits =
+        CreateHistogram("coordination.lock.failed_wait.duration", "The duration of waits that ended without the lock.");
+
+    private static readonly Counter<long> OverdueLocks =
+        Meter.CreateCounter<long>("coordination.lock.overdue", "{hold}", "Holds that exceeded their maximum hold time.");
+
     private static readonly Histogram<double> LockHolds =
         CreateHistogram("coordination.lock.hold.duration", "The time for which locks were held.");
 
@@ -35,17 +42,26 @@ internal static class RecipeTelemetry
     private static readonly Counter<long> Messages =
         Meter.CreateCounter<long>("coordination.queue.messages.sent", "{message}", "Messages that were enqueued.");
 
-    public static void LockAcquired(Key name, TimeSpan wait) =>
-        LockWaits.Record(Seconds(wait), LockWaits.Enabled ? LockTag(name) : default);
+    private static readonly NameGroups Elections = new(hidesIds: false);
+
+    public static void LockAcquired(Key name, TimeSpan wait) => LockWaits.Record(Seconds(wait), LockTag(LockWaits, name));
+
+    /// <param name="name">The name of the lock.</param>
+    /// <param name="wait">The duration of the wait.</param>
+    /// <param name="outcome">How it ended: <c>timeout</c>, <c>cancelled</c> or <c>failed</c>.</param>
+    public static void LockWaitFailed(Key name, TimeSpan wait, string outcome) =>
+        FailedLockWaits.Record(Seconds(wait), LockTag(FailedLockWaits, name), new("coordination.outcome", outcome));
+
+    public static void LockOverdue(Key name) => OverdueLocks.Add(1, LockTag(OverdueLocks, name));
 
     /// <param name="name">The name of the lock.</param>
     /// <param name="held">The time since it was acquired.</param>
     /// <param name="isLost">Whether it was lost before it was released.</param>
     public static void LockReleased(Key name, TimeSpan held, bool isLost) =>
-        LockHolds.Record(Seconds(held), LockHolds.Enabled ? LockTag(name) : default, new("coordination.lock.lost", isLost));
+        LockHolds.Record(Seconds(held), LockTag(LockHolds, name), new("coordination.lock.lost", isLost));
 
-    public static void LeadershipChanged(Key election, int change) =>
-        Leaderships.Add(change, new KeyValuePair<string, object?>("coordination.election.name", election.ToString()));
+    public static void LeadershipChanged(Key election, int change) => Leaderships.Add(
+        change, new KeyValuePair<string, object?>("coordination.election.name", Elections.Classify(ShardKeys.HideShard(election))));
 
     public static void MessageSent(Key queue) =>
         Messages.Add(1, new KeyValuePair<string, object?>("messaging.destination.name", queue.ToString()));
@@ -68,13 +84,6 @@ internal static class RecipeTelemetry
     /// <summary>Wall clocks can be set back.</summary>
     private static double Seconds(TimeSpan duration) => Math.Max(0, duration.TotalSeconds);
 
-    /// <summary>
-    /// Locks often have the id of a record in their name. Only the part before it is an attribute, so that there are few series.
-    /// </summary>
-    private static KeyValuePair<string, object?> LockTag(Key name)
-    {
-        var text = name.ToString();
-        var slash = text.LastIndexOf('/');
-        return new("coordination.lock.group", slash > 0 ? text[..slash] : "");
-    }
+    private static KeyValuePair<string, object?> LockTag(Instrument instrument, Key name) =>
+        instrument.Enabled ? new("coordination.lock.group", LockTelemetry.GroupOf(name)) : default;
 }

@@ -45,6 +45,7 @@ internal sealed partial class HoldLimit
 
         _isExceeded = true;
         _store.Scope.Cancel(_work);
+        RecipeTelemetry.LockOverdue(_name);
         LogExceeded(_store.LoggerFactory.CreateLogger<DistributedMutex>(), _store.Prefix.Append(_name), Limit);
     }
 }

@@ -49,19 +49,29 @@ internal sealed class LeaseLock(
     {
         Durations.ThrowIfNoTimeout(timeout, nameof(timeout));
         using var wait = timeout == Timeout.InfiniteTimeSpan ? null : new Deadline(timeout, options.TimeProvider);
-        var isRestart = false;
-        for (var lateRestarts = 0; lateRestarts <= LateRestartsMax; lateRestarts += wait is { HasPassed: true } ? 1 : 0)
+        var telemetry = LockTelemetry.BeginWait(this);
+        try
         {
-            var attempt = await AttemptAsync(wait, isRestart, cancellationToken).ConfigureAwait(false);
-            if (!attempt.IsLost)
+            var isRestart = false;
+            for (var lateRestarts = 0; lateRestarts <= LateRestartsMax; lateRestarts += wait is { HasPassed: true } ? 1 : 0)
             {
-                return attempt.Handle;
+                var attempt = await AttemptAsync(wait, isRestart, telemetry, cancellationToken).ConfigureAwait(false);
+                if (!attempt.IsLost)
+                {
+                    telemetry.EndWait(attempt.Handle);
+                    return attempt.Handle;
+                }
+
+                isRestart = true;
             }
 
-            isRestart = true;
+            throw new LockLostException("The lease was lost several times while the lock was being acquired; the lock is not held.");
         }
-
-        throw new LockLostException("The lease was lost several times while the lock was being acquired; the lock is not held.");
+        catch (Exception failure)
+        {
+            telemetry.FailWait(failure);
+            throw;
+        }
     }
 
     /// <summary>Acquires the lock with a session of the caller.</summary>
@@ -80,6 +90,7 @@ internal sealed class LeaseLock(
         cancellationToken.ThrowIfCancellationRequested();
         var joined = options.TimeProvider.GetUtcNow();
         var entry = new QueueEntry(store, queue, KeyOf(session.Id), session);
+        var telemetry = LockTelemetry.BeginWait(this);
         LockHandle? handle = null;
         try
         {
@@ -88,11 +99,20 @@ internal sealed class LeaseLock(
             var retriedKey = endsSession ? default : Name.Append($".entered/{Guid.NewGuid():n}");
             var status = await entry.EnterAsync(attemptId, retriedKey).ConfigureAwait(false);
             _ = Descriptions.AddWaiterAsync(session);
-            return handle = await WaitOrLeaveAsync(entry, endsSession, status, joined, cancellationToken).ConfigureAwait(false);
+            handle = await WaitOrLeaveAsync(entry, endsSession, status, joined, telemetry, cancellationToken).ConfigureAwait(false);
+            telemetry.EndWait(handle);
+            return handle;
         }
         catch (Exception failure) when (IsLoss(failure, session, cancellationToken))
         {
-            throw new LockLostException("The session was lost during the wait for the lock.");
+            var loss = new LockLostException("The session was lost during the wait for the lock.");
+            telemetry.FailWait(loss);
+            throw loss;
+        }
+        catch (Exception failure)
+        {
+            telemetry.FailWait(failure);
+            throw;
         }
         finally
         {
@@ -152,8 +172,10 @@ internal sealed class LeaseLock(
     /// <summary>Tries to acquire a lock with a lease that the client can use again afterwards.</summary>
     /// <param name="wait">Limits the wait for other holders; null for no limit.</param>
     /// <param name="isRestart">Whether the last attempt has lost its lease. The other spare leases may be lost, too.</param>
+    /// <param name="telemetry">The telemetry of the wait.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    private async Task<LockAttempt> AttemptAsync(Deadline? wait, bool isRestart, CancellationToken cancellationToken)
+    private async Task<LockAttempt> AttemptAsync(
+        Deadline? wait, bool isRestart, LockTelemetry telemetry, CancellationToken cancellationToken)
     {
         var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, prefix.GetHashCode(), isRestart, cancellationToken)
             .ConfigureAwait(false);
@@ -170,7 +192,8 @@ internal sealed class LeaseLock(
                 && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {
                 mayHaveMarker = true;
-                handle = await HoldAsync(entry, endsSession: true, hasBorrowedLease: true, joined, limit.Token).ConfigureAwait(false);
+                handle = await HoldAsync(entry, endsSession: true, hasBorrowedLease: true, joined, telemetry, limit.Token)
+                    .ConfigureAwait(false);
             }
 
             return new LockAttempt(handle, IsLost: false);
@@ -231,13 +254,14 @@ internal sealed class LeaseLock(
     }
 
     private async Task<LockHandle> WaitOrLeaveAsync(
-        QueueEntry entry, bool endsSession, WaiterStatus status, DateTimeOffset joined, CancellationToken cancellationToken)
+        QueueEntry entry, bool endsSession, WaiterStatus status, DateTimeOffset joined, LockTelemetry telemetry,
+        CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, entry.Session.LostToken);
         try
         {
             await AwaitAvailableAsync(entry, status, limit.Token).ConfigureAwait(false);
-            return await HoldAsync(entry, endsSession, hasBorrowedLease: false, joined, limit.Token).ConfigureAwait(false);
+            return await HoldAsync(entry, endsSession, hasBorrowedLease: false, joined, telemetry, limit.Token).ConfigureAwait(false);
         }
         catch
         {
@@ -264,7 +288,8 @@ internal sealed class LeaseLock(
 
     /// <summary>Makes the waiter at the head the holder.</summary>
     private async ValueTask<LockHandle> HoldAsync(
-        QueueEntry entry, bool endsSession, bool hasBorrowedLease, DateTimeOffset joined, CancellationToken cancellationToken)
+        QueueEntry entry, bool endsSession, bool hasBorrowedLease, DateTimeOffset joined, LockTelemetry telemetry,
+        CancellationToken cancellationToken)
     {
         var (session, holder) = (entry.Session, entry.Waiter);
         if (delay is not null)
@@ -279,7 +304,7 @@ internal sealed class LeaseLock(
         }
 
         var ownership = new KeyOwnership(store, session, holder, endsSession, entry);
-        var handle = new LockHandle(store, new LockHold(this, entry, ownership, joined, hasBorrowedLease));
+        var handle = new LockHandle(store, new LockHold(this, entry, ownership, joined, hasBorrowedLease) { Telemetry = telemetry });
         store.Scope.Add(handle);
         return handle;
     }

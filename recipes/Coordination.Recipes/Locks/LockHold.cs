@@ -34,10 +34,6 @@ internal sealed class LockHold
         {
             _leadership = new CountedLeadership(owner.Name, ownership.LostToken);
         }
-        else
-        {
-            RecipeTelemetry.LockAcquired(owner.Name, owner.Time.GetUtcNow() - joined);
-        }
     }
 
     public KeyOwnership Ownership { get; }
@@ -45,16 +41,15 @@ internal sealed class LockHold
     /// <summary>Gets the maximum hold time; null if there is none.</summary>
     public HoldLimit? Limit { get; }
 
+    /// <summary>Gets the telemetry of the wait that has led to this hold.</summary>
+    public LockTelemetry Telemetry { get; init; }
+
     public ValueTask ReleaseAsync()
     {
         Limit?.Stop();
         _description.Dispose();
         Ownership.StopWatching();
-        if (_leadership is null)
-        {
-            RecipeTelemetry.LockReleased(_owner.Name, _owner.Time.GetElapsedTime(_acquired), Ownership.IsLost);
-        }
-
+        Telemetry.EndHold(_owner.Time.GetElapsedTime(_acquired), Ownership, Limit is { IsExceeded: true });
         _leadership?.End();
         return _hasBorrowedLease ? _owner.ReleaseWithSessionAsync(_entry) : _owner.ReleaseAsync(_entry);
     }

@@ -10,7 +10,16 @@ internal sealed class ShardKeys(string election)
     /// <summary>No such key ends with a bare lease id, so tools do not list the replicas as a queue.</summary>
     private const string ReplicaPrefix = "replica-";
 
-    public Key Prefix { get; } = $"{election}/.shards/";
+    private const string Folder = "/.shards/";
+
+    public Key Prefix { get; } = election + Folder;
+
+    /// <summary>Returns the name of an election, with <c>*</c> for the number if it is that of a shard.</summary>
+    public static string HideShard(Key name)
+    {
+        var text = name.ToString();
+        return text.LastIndexOf(Folder, StringComparison.Ordinal) is >= 0 and var start ? $"{text[..start]}{Folder}*" : text;
+    }
 
     public static Value Write(ReplicaDocument replica) => JsonSerializer.SerializeToUtf8Bytes(replica, RecipesJson.Default.ReplicaDocument);
 

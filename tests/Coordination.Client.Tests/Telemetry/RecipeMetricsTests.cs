@@ -14,8 +14,8 @@ public sealed class RecipeMetricsTests(SharedServers servers)
     [Fact]
     public async Task Locks_elections_queues_and_jobs_have_metrics()
     {
-        // Other tests measure at the same time, so the names are unique.
-        var name = $"metrics-{Guid.NewGuid():n}";
+        // Other tests measure at the same time, so the name is unique. Digits would count as an id.
+        var name = "recipe-metrics";
         var measured = new ConcurrentQueue<string>();
         using var listener = new MeterListener
         {
@@ -32,7 +32,7 @@ public sealed class RecipeMetricsTests(SharedServers servers)
         listener.Start();
         await using var client = servers.Connect(ServerKind.Coordinator);
 
-        await using (await new DistributedMutex(client.Root, $"{name}/1").AcquireAsync(Cancelled))
+        await using (await new DistributedMutex(client.Root, name).AcquireAsync(Cancelled))
         {
         }
 
