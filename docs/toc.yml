@@ -116,6 +116,8 @@
     href: reference/metrics.md
   - name: .NET client
     href: reference/client.md
+  - name: Locks and elections
+    href: reference/locks.md
   - name: The clients for Node and Python
     href: reference/node-and-python.md
   - name: HTTP and gRPC API

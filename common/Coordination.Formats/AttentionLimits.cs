@@ -35,6 +35,16 @@ internal static class AttentionLimits
     /// <summary>The remaining share of an automatic certificate's lifetime. Renewal starts at a fifth at the latest.</summary>
     public const double LifetimeLeftShare = 0.15;
 
+    /// <summary>The number of waiters from which they are not taken for standbys, until they have waited for a day.</summary>
+    public const int CrowdedWaiters = 10;
+
+    public static readonly TimeSpan StandbyWait = TimeSpan.FromDays(1);
+    public static readonly TimeSpan LongHold = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan DeadlockWait = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time in which cancelled work stops, or the lease of a crashed holder expires.</summary>
+    public static readonly TimeSpan HoldGrace = TimeSpan.FromSeconds(30);
+
     public static readonly TimeSpan LeaderChangesPeriod = TimeSpan.FromMinutes(15);
     public static readonly TimeSpan UntilFull = TimeSpan.FromDays(3);
     public static readonly TimeSpan UntilCertificateExpires = TimeSpan.FromDays(14);

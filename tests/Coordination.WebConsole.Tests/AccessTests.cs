@@ -51,7 +51,8 @@ public sealed class AccessTests(ConsoleServer server)
         await page.GoToAsync(new Uri(node.ClientUrl, "/ui/services"));
         await page.WaitForTextAsync("You have no permission to read what this page shows.");
         await page.FollowAsync(string.Empty);
-        await page.WaitForTextAsync("[data-concern]", "Not checked, because the user may not read them: services, jobs, queues, proxies.");
+        await page.WaitForTextAsync(
+            "[data-concern]", "Not checked, because the user may not read them: services, jobs, queues, locks, proxies.");
 
         await page.GoToAsync(new Uri(node.ClientUrl, "/ui/key?name=config/a"));
         await page.PressAsync("Sign out");

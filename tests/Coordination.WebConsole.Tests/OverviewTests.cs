@@ -44,6 +44,9 @@ public sealed class OverviewTests(ConsoleServer server)
         await PutAsync($"services-checks/{second.MemberId:x}", "db/a\ndoubt");
         await page.WaitForTextAsync("[data-concern=bad]", "Most instances do not reply to the health checks of ben");
         await page.WaitForTextAsync("body", typeof(CoordinatorNode).Assembly.GetName().Version!.ToString(3));
+        await JoinLockAsync(first, lease: 1, """{"acquired":"2026-01-01T00:00:00Z","maxHoldSeconds":5}""");
+        await JoinLockAsync(first, lease: 2, "{}");
+        await page.WaitForTextAsync("[data-concern=warning]", "Lock locks/report has been held for ");
         var alarm = new { action = "ACTIVATE", alarm = "NOSPACE", memberID = $"{first.MemberId}" };
         await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/maintenance/alarm", alarm);
         await third.DisposeAsync();
@@ -54,6 +57,13 @@ public sealed class OverviewTests(ConsoleServer server)
         await second.DisposeAsync();
         await page.WaitForTextAsync("[data-concern=bad]", "1 of 3 members reachable");
         await page.WaitForTextAsync("[data-concern=bad]", "ada has no leader");
+    }
+
+    private static async Task JoinLockAsync(CoordinatorNode node, int lease, string description)
+    {
+        var (key, value) = (Encoding.UTF8.GetBytes($"locks/report/{lease}"), Encoding.UTF8.GetBytes(description));
+        await ConsoleServer.ChangeAsync(node.ClientUrl, "/v3/lease/grant", new Dictionary<string, int> { ["ID"] = lease, ["TTL"] = 600 });
+        await ConsoleServer.ChangeAsync(node.ClientUrl, "/v3/kv/put", new { key, value, lease });
     }
 
     private static Task<CoordinatorNode> StartAsync(string name, Dictionary<string, LoopbackPorts> ports, TestCertificate certificate) =>

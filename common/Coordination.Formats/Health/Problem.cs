@@ -57,6 +57,8 @@ internal enum Problem
     ZoneCannotFail,
     TooManyBusyPartitions,
     QueueHasDeadLetters,
+    LockIsHeldLong,
+    DeadlockIsSuspected,
     ClusterHasNoUsers,
     RouteHasNoOwner,
     ApplicationIsOutdated,

@@ -16,6 +16,7 @@ internal static class WorkloadRules
             $"The proxy {missing.Proxy} has stopped reporting. It has crashed, or cannot reach the cluster and serves outdated routes.",
             $"Read its log. If it is gone for good, delete the key {missing.Key}, or wait for a day.")),
         .. ProxyRules.Run(state.Proxies, now),
+        .. LockRules.Run(state.Locks, now),
         .. state.Jobs.Select(Find).OfType<Finding>(),
         .. state.DeadLetters.Where(static queue => queue.Dead > 0).OrderByDescending(static queue => queue.Dead).Select(
             static queue => Finding.Warning(

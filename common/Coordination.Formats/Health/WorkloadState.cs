@@ -2,13 +2,15 @@ using System.Text;
 
 namespace Coordination.Formats;
 
-/// <summary>What the store knows about services, jobs, queues and proxies. Parts that could not be read are empty.</summary>
+/// <summary>What the store knows about services, jobs, queues, locks and proxies. Parts that could not be read are empty.</summary>
 internal sealed record WorkloadState
 {
     public const string SummaryPrefix = "services-proxies-summary/";
 
     /// <summary>Enough for about 200 jobs with their runs.</summary>
     public const int JobKeysMax = 5_000;
+
+    public const int LockKeysMax = 2_000;
 
     private const int ProxiesMax = 1_000;
     private const int NamedProxiesMax = 3;
@@ -30,6 +32,8 @@ internal sealed record WorkloadState
 
     public IReadOnlyList<(string Queue, long Dead)> DeadLetters { get; init; } = [];
 
+    public IReadOnlyList<ContendedLock> Locks { get; init; } = [];
+
     public IReadOnlyList<(string Proxy, ProxyReport Report)> Proxies { get; init; } = [];
 
     /// <summary>Gets the expected services whose last instance vanished without draining.</summary>
@@ -42,7 +46,8 @@ internal sealed record WorkloadState
     public IReadOnlyList<string> NotChecked { get; init; } = [];
 
     /// <summary>Returns the state of a cluster from which nothing can be read.</summary>
-    public static WorkloadState Unknown(string reason) => new() { NotChecked = [Describe(reason, ["services, jobs, queues, proxies"])] };
+    public static WorkloadState Unknown(string reason) =>
+        new() { NotChecked = [Describe(reason, ["services, jobs, queues, locks, proxies"])] };
 
     public static async Task<WorkloadState> ReadAsync(IWorkloadSource source)
     {
@@ -51,6 +56,7 @@ internal sealed record WorkloadState
         var (services, queues) = (source.ListServicesAsync(), source.ListDeadLettersAsync());
         var (reports, summaries) = (source.ReadAsync(ReportPrefix, ProxiesMax), source.ReadAsync(SummaryPrefix, ProxiesMax));
         var (jobs, running) = (source.ReadAsync(JobRun.Prefix, JobKeysMax), source.ReadAsync(RunningPrefix, ProxiesMax));
+        var locks = source.ReadAsync(ContendedLock.Prefix, LockKeysMax);
         List<(string Reason, string Part)> gaps = [];
         var state = new WorkloadState
         {
@@ -58,6 +64,7 @@ internal sealed record WorkloadState
             HasServices = services.IsCompletedSuccessfully,
             Jobs = GroupJobs(await TakeAsync(jobs, "jobs", gaps).ConfigureAwait(false), gaps),
             DeadLetters = await TakeAsync(queues, "queues", gaps).ConfigureAwait(false),
+            Locks = GroupLocks(await TakeAsync(locks, "locks", gaps).ConfigureAwait(false), gaps),
         };
         var own = ReadReports(await TakeAsync(reports, "proxies", gaps).ConfigureAwait(false), ReportPrefix);
         var earlier = ReadReports(await TakeAsync(summaries, "proxies", []).ConfigureAwait(false), SummaryPrefix);
@@ -123,6 +130,19 @@ internal sealed record WorkloadState
             gaps.Add((gap.Message, part));
             return [];
         }
+    }
+
+    private static List<ContendedLock> GroupLocks(IReadOnlyList<StoredKey> keys, List<(string, string)> gaps)
+    {
+        List<ContendedLock> locks = [.. ContendedLock.Group(keys)];
+        if (keys.Count == LockKeysMax)
+        {
+            // The lock of the last key can lack holders.
+            locks.RemoveAll(one => keys[^1].Name.StartsWith($"{one.Name}/", StringComparison.Ordinal));
+            gaps.Add(($"there are more than {LockKeysMax} keys below {ContendedLock.Prefix}", "the remaining locks"));
+        }
+
+        return locks;
     }
 
     private static IReadOnlyList<StoredJob> GroupJobs(IReadOnlyList<StoredKey> keys, List<(string, string)> gaps)

@@ -8,10 +8,10 @@ namespace Coordination.WebConsole.Cluster;
 /// <summary>Reads services, jobs, queues and the reports of proxies for the first page, with small responses.</summary>
 internal sealed class WorkloadSource(HttpApi http, EtcdApi etcd, RecipeApi recipes, ProxyApi proxies, Session session) : IWorkloadSource
 {
-    /// <summary>Jobs have many keys, so they are read less often than the page is refreshed.</summary>
-    private static readonly TimeSpan JobsInterval = TimeSpan.FromSeconds(10);
+    /// <summary>Jobs and locks have many keys, so they are read less often than the page is refreshed.</summary>
+    private static readonly TimeSpan LargeReadInterval = TimeSpan.FromSeconds(10);
 
-    private (IReadOnlyList<StoredKey> Keys, long ReadAt)? _jobs;
+    private readonly Dictionary<string, (IReadOnlyList<StoredKey> Keys, long ReadAt)> _largeReads = [];
 
     /// <summary>Gets or sets the token that cancels the current refresh.</summary>
     public CancellationToken Refresh { get; set; }
@@ -41,14 +41,18 @@ internal sealed class WorkloadSource(HttpApi http, EtcdApi etcd, RecipeApi recip
             return proxies.SummaryKeys;
         }
 
-        if (prefix == JobRun.Prefix && _jobs is var (known, readAt) && Environment.TickCount64 - readAt < JobsInterval.TotalMilliseconds)
+        if (_largeReads.TryGetValue(prefix, out var known) && Environment.TickCount64 - known.ReadAt < LargeReadInterval.TotalMilliseconds)
         {
-            return known;
+            return known.Keys;
         }
 
         var found = await CallAsync(token => etcd.RangeAsync(KeyRange.Prefix(prefix), limit, cancellationToken: token));
         IReadOnlyList<StoredKey> keys = [.. found.Kvs.Select(static key => key.ToStored())];
-        _jobs = prefix == JobRun.Prefix ? (keys, Environment.TickCount64) : _jobs;
+        if (prefix is JobRun.Prefix or ContendedLock.Prefix)
+        {
+            _largeReads[prefix] = (keys, Environment.TickCount64);
+        }
+
         return keys;
     }
 

@@ -33,6 +33,8 @@ public sealed record Concern(string Kind, string Text, string? Page = null)
             or Problem.ProxyCertificateExpires => "proxy",
         Problem.JobFails => "jobs",
         Problem.QueueHasDeadLetters => $"queues/{Uri.EscapeDataString(finding.Subject)}",
+        Problem.LockIsHeldLong => $"locks?prefix={Uri.EscapeDataString(finding.Subject)}",
+        Problem.DeadlockIsSuspected => "locks",
         Problem.ChecksAreInDoubt => "services",
         Problem.CoordinatorRefusesWrites or Problem.CoordinatorStoreIsNearlyFull => "partitions",
         Problem.ZoneCannotFail => "#zones",

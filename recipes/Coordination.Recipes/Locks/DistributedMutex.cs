@@ -74,7 +74,7 @@ public sealed class DistributedMutex
     /// <exception cref="InvalidOperationException">The session already holds this lock or waits for it.</exception>
     public Task<LockHandle> AcquireInSessionAsync(LeaseSession session, CancellationToken cancellationToken = default) =>
         _selfWait.TrackAsync(AcquireAsPermittedAsync(
-            (one, own, token) => one.AcquireInSessionAsync(own, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), token),
+            (one, own, token) => one.AcquireInSessionAsync(own, DescribeAttemptInSession(), token),
             session, cancellationToken));
 
     /// <summary>
@@ -106,6 +106,12 @@ public sealed class DistributedMutex
     {
         var (holder, _, revision) = await _lock.AcquireForLeaseAsync(lease, default, cancellationToken).ConfigureAwait(false);
         return (holder, revision);
+    }
+
+    private byte[] DescribeAttemptInSession()
+    {
+        var description = HolderDocument.OfThisProcess(_time.GetUtcNow(), attempt: $"{Guid.NewGuid():n}");
+        return (description with { Holds = SelfWaitCheck.FindHolds() }).Write();
     }
 
     /// <summary>Acquires the lock without the delay marker if the user may use only the queue, which is enough in etcd.</summary>

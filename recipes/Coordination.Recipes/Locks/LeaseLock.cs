@@ -140,6 +140,14 @@ internal sealed class LeaseLock(
         ? new HoldLimit(store, Name, ownership, limit, Time)
         : null;
 
+    /// <summary>Returns the description of a holder, with what the doctor needs to judge its hold time.</summary>
+    public HolderDocument DescribeHolder(DateTimeOffset joined, DateTimeOffset acquired) =>
+        HolderDocument.OfThisProcess(joined, acquired) with
+        {
+            MaxHoldSeconds = options.MaxHoldTime == Timeout.InfiniteTimeSpan ? -1 : options.MaxHoldTime?.TotalSeconds,
+            Permits = queue.Permits > 1 ? queue.Permits : null,
+        };
+
     /// <summary>Returns the key of the waiter with a lease.</summary>
     public Key KeyOf(LeaseId lease)
     {
@@ -187,7 +195,7 @@ internal sealed class LeaseLock(
         {
             using var limit = new LinkedToken(cancellationToken, session.LostToken);
             var canWait = wait is not { HasPassed: true };
-            var value = HolderDocument.Describe(joined, Interlocked.Increment(ref _attempts));
+            var value = HolderDescriptions.DescribeAttempt(joined, Interlocked.Increment(ref _attempts));
             if (await entry.TryEnterAsync(value, canWait, limit.Token).ConfigureAwait(false) is { } status
                 && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {

@@ -55,7 +55,7 @@ internal sealed class LockHold
     }
 
     private void Describe() => _ = Ownership.IsLost ? null : _owner.Descriptions.AddHolderAsync(
-        _entry.Session, Ownership.Holder, _joined, _owner.Time.GetUtcNow() - _owner.Time.GetElapsedTime(_acquired));
+        _entry.Session, Ownership.Holder, _owner.DescribeHolder(_joined, _owner.Time.GetUtcNow() - _owner.Time.GetElapsedTime(_acquired)));
 
     /// <summary>Counts a leadership until it is lost or released.</summary>
     private sealed class CountedLeadership

@@ -20,6 +20,21 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
 
     private Key Name => name;
 
+    /// <summary>Returns the full keys that the current flow holds, with their fencing tokens; null if there are none.</summary>
+    public static IReadOnlyDictionary<string, string>? FindHolds()
+    {
+        Dictionary<string, string>? holds = null;
+        foreach (var acquisition in Flow.Value ?? [])
+        {
+            if (acquisition.Held is { } handle)
+            {
+                (holds ??= [])[acquisition.Check.Store.Prefix.Append(handle.Key).ToString()] = handle.FencingToken.ToString();
+            }
+        }
+
+        return holds;
+    }
+
     /// <summary>
     /// Checks an acquisition, adds it to the flow and returns it. The caller must not be an async method, whose changes of the flow end
     /// when it returns.
@@ -67,7 +82,10 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
 
         public bool IsReader => isReader;
 
-        public bool IsHeld => _result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result.BlocksWaiters: true };
+        public LockHandle? Held =>
+            _result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result: { BlocksWaiters: true } handle } ? handle : null;
+
+        public bool IsHeld => Held is not null;
 
         /// <summary>
         /// Drops a result that holds no lock, and returns whether it has. A handle refers to the flow before its acquisition, so a loop

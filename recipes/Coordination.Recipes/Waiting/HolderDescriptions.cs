@@ -17,13 +17,15 @@ internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix
         : IgnoreFailureAsync(() => store.KeyValues.PutAsync(
             KeyOf(session), HolderDocument.Describe(time), new PutOptions { Lease = session.Id }, session.LostToken));
 
-    /// <summary>Adds the time at which a waiter acquired the lock.</summary>
-    public Task AddHolderAsync(LeaseSession session, OwnedKey holder, DateTimeOffset joined, DateTimeOffset acquired) =>
+    /// <summary>Returns the value of a lock's key. It names the locks that the caller's flow holds, which reveals deadlocks.</summary>
+    public static byte[] DescribeAttempt(DateTimeOffset joined, long attempt) => SelfWaitCheck.FindHolds() is { } holds
+        ? (HolderDocument.OfThisProcess(joined, attempt: $"{attempt:x}") with { Holds = holds }).Write()
+        : HolderDocument.Describe(joined, attempt);
+
+    /// <summary>Replaces the description of a waiter that has acquired the lock.</summary>
+    public Task AddHolderAsync(LeaseSession session, OwnedKey holder, HolderDocument description) =>
         IgnoreFailureAsync(() => store.KeyValues.When(holder.HeldCondition)
-            .Then(Operation.Put(
-                prefix.IsEmpty ? holder.Key : KeyOf(session),
-                HolderDocument.Describe(joined, acquired: acquired),
-                new PutOptions { Lease = session.Id }))
+            .Then(Operation.Put(prefix.IsEmpty ? holder.Key : KeyOf(session), description.Write(), new PutOptions { Lease = session.Id }))
             .CommitAsync(session.LostToken));
 
     private static async Task IgnoreFailureAsync(Func<Task> write)

@@ -16,6 +16,8 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
 
     private readonly DepartureWatch _departures = new(store, ahead, permits);
 
+    public int Permits => permits;
+
     /// <inheritdoc cref="LockOptions.CountsAllKeys"/>
     public bool CountsAllKeys { get; init; }
 

@@ -46,7 +46,8 @@ public sealed class VerdictTests(SharedServer server) : IClassFixture<SharedServ
 
         var report = (await CtlProgram.Try(CtlProgram.Path, server.Url, ["doctor", "--observe=100ms", "--user=ada:secret"])).Output;
         Assert.Contains("Job mail failed in its last run. No space left.", report, StringComparison.Ordinal);
-        Assert.Contains("Not checked, because the user may not read them: services, queues, proxies.", report, StringComparison.Ordinal);
+        Assert.Contains(
+            "Not checked, because the user may not read them: services, queues, locks, proxies.", report, StringComparison.Ordinal);
     }
 
     private async Task Agree(double count, params string[] causes)

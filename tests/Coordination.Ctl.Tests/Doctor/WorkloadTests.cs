@@ -97,6 +97,15 @@ public sealed class WorkloadTests
     }
 
     [Fact]
+    public async Task Locks_beyond_the_limit_are_named_as_not_checked()
+    {
+        var state = await WorkloadState.ReadAsync(
+            new Store([.. Enumerable.Range(0, WorkloadState.LockKeysMax).Select(static key => ($"locks/{key}/1", ""))]));
+
+        Assert.EndsWith("the remaining locks.", Assert.Single(state.NotChecked), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_proxy_of_an_earlier_release_is_named_and_its_summary_is_used()
     {
         var state = await WorkloadState.ReadAsync(new Store(
