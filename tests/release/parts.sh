@@ -68,10 +68,11 @@ part sites build 'random steps of two test sites, and the loss of a site' '
     SITE_CUTS=2 explicit Faults NearSiteTrial'
 part soak build 'leaks under a steady load' 'SITE_SOAK_MINUTES=24 explicit Site SoakTests'
 part shows build 'the long examples' 'explicit Examples LedgerTests OrleansClusterTests'
-part peers build 'Patroni, Prometheus, oauth2-proxy and Consul' '
+part peers build 'Patroni, PostgreSQL, Prometheus, oauth2-proxy and Consul' '
     use_debian postgresql
     use_conda consul=1.7.3 oauth2-proxy=7.15.1 prometheus=2.34.0
     explicit Consul PatroniTests PrometheusTests
+    explicit Client LockSampleTests
     explicit Proxy OAuth2ProxyTests
     offline explicit Consul ComparisonTests'
 

@@ -303,7 +303,10 @@ internal static class ReferenceTable
                 .. ForApplications, "Coordination.Aspire.Client", "Coordination.Orleans", "Coordination.Protocol", "Coordination.Processes",
                 OrleansClients,
             ],
-            ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
+            [
+                "xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc, "Npgsql", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
+                "OpenTelemetry.Extensions.Hosting",
+            ]),
 
         // Tests every recipe with real servers, and kills some of them.
         ["Coordination.Recipes.Tests"] = new(

@@ -24,8 +24,6 @@ internal sealed class LockServers(string store) : IAsyncDisposable
     public const string Postgres = "postgres";
     public const int Members = 3;
 
-    private const string PostgresVersions = "/usr/lib/postgresql";
-
     private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(1);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("locks-");
@@ -148,31 +146,11 @@ internal sealed class LockServers(string store) : IAsyncDisposable
 
     private async Task<string> StartPostgresAsync(CancellationToken cancellation)
     {
-        await DebianPackage.Require("postgresql", static () => Task.FromResult(FindPostgres() is not null), cancellation);
-        var programs = FindPostgres()!;
-
-        // PostgreSQL refuses to run as root.
-        string[] runner = Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"] : [];
-        if (Environment.IsPrivilegedProcess)
-        {
-            await ProgramRun.Expect("chown", ["nobody", _folder.FullName], StartMax, cancellation);
-        }
-
-        var data = Path.Combine(_folder.FullName, "data");
-        await ProgramRun.Expect(
-            "env", ["-C", _folder.FullName, .. runner, $"{programs}/initdb", "-D", data, "-U", "locks", "-A", "trust", "--no-sync"],
-            StartMax, cancellation);
-        var port = ReservedPorts.Next();
-        await StartAsync(
-            new ServerCommand($"{programs}/postgres") { Runner = runner }, _folder,
-            ["-D", data, "-h", "127.0.0.1", "-p", $"{port}", "-k", "", "-N", "200"], cancellation);
-        return $"Host=127.0.0.1;Port={port};Username=locks;Database=postgres";
+        await DebianPackage.Require("postgresql", static () => Task.FromResult(PostgresServer.FindPrograms() is not null), cancellation);
+        var (command, flags, address) = await PostgresServer.PrepareAsync(_folder, cancellation);
+        await StartAsync(command, _folder, flags, cancellation);
+        return address;
     }
-
-    private static string? FindPostgres() => Directory.Exists(PostgresVersions)
-        ? Directory.GetDirectories(PostgresVersions).Select(static version => $"{version}/bin")
-            .FirstOrDefault(static programs => File.Exists($"{programs}/postgres"))
-        : null;
 
     private async Task StartAsync(ServerCommand command, DirectoryInfo folder, string[] flags, CancellationToken cancellation)
     {

@@ -48,19 +48,6 @@ public static class ClientSamples
         // end
     }
 
-    public static async Task<bool> Lock(CoordinationClient client)
-    {
-        // sample
-        await using var handle = await client.Locks.TryAcquireAsync("report", TimeSpan.FromSeconds(5));
-        if (handle is not null)
-        {
-            await handle.PutAsync("report/state", "running");     // fails if the lock was lost
-        }
-
-        // end
-        return handle is not null;
-    }
-
     public static void Spread(CoordinationBuilder coordination)
     {
         coordination.Services.AddSingleton(new Customers(["alice"]));

@@ -15,7 +15,6 @@ public sealed class SampleTests(SharedServers servers)
         await using var client = servers.Connect(kind);
 
         Assert.Equal("10.0.0.7", await ClientSamples.Register(client));
-        Assert.True(await ClientSamples.Lock(client));
         Assert.Equal(0, await ClientSamples.Queue(client));
         Assert.Equal(1, await ClientSamples.Configure(client));
         Assert.Equal("green True", await ClientSamples.ReadAndWrite(client));
@@ -70,13 +69,14 @@ public sealed class SampleTests(SharedServers servers)
     public void Every_sample_of_the_document_is_compiled_here()
     {
         var root = FindRepository(new DirectoryInfo(AppContext.BaseDirectory));
-        var source = File.ReadAllText(Path.Combine(root, "tests/Coordination.Client.Tests/Samples/ClientSamples.cs"));
+        var files = Directory.GetFiles(Path.Combine(root, "tests/Coordination.Client.Tests/Samples"), "*Samples.cs");
+        var source = string.Concat(files.Select(File.ReadAllText));
         string[] guides = ["client", "services", "locks", "elections", "shards", "jobs-and-queues"];
         var document = string.Concat(guides.Select(guide => File.ReadAllText(Path.Combine(root, $"docs/guides/{guide}.md"))));
 
         Assert.Equal(
             FindBlocks(source, "// sample\n", "// end\n").Select(Unindent).Order(StringComparer.Ordinal),
-            FindBlocks(document, "```csharp\n", "```").Order(StringComparer.Ordinal));
+            FindBlocks(document, "```csharp\n", "```").Select(RemoveUsings).Order(StringComparer.Ordinal));
     }
 
     private static async Task<T> FirstAsync<T>(IAsyncEnumerable<T> items, Func<T, bool> condition)
@@ -95,8 +95,15 @@ public sealed class SampleTests(SharedServers servers)
     private static IEnumerable<string> FindBlocks(string text, string begin, string end) =>
         text.Split(begin).Skip(1).Select(block => block.Split(end)[0].TrimEnd());
 
-    private static string Unindent(string code) =>
-        string.Join('\n', code.Split('\n').Select(line => line.Length > 8 ? line[8..] : ""));
+    private static string Unindent(string code)
+    {
+        var indent = code.Length - code.TrimStart().Length;
+        return string.Join('\n', code.Split('\n').Select(line => line.Length > indent ? line[indent..] : ""));
+    }
+
+    /// <summary>A whole program begins with its using directives, which cannot be in a method.</summary>
+    private static string RemoveUsings(string code) =>
+        code.StartsWith("using Coordination.", StringComparison.Ordinal) ? code.Split("\n\n", 2)[1] : code;
 
     private static string FindRepository(DirectoryInfo folder) => File.Exists(Path.Combine(folder.FullName, "Coordination.sln"))
         ? folder.FullName
