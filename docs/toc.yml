@@ -118,6 +118,8 @@
     href: reference/client.md
   - name: Locks and elections
     href: reference/locks.md
+  - name: Services and their leaders
+    href: reference/services.md
   - name: The clients for Node and Python
     href: reference/node-and-python.md
   - name: HTTP and gRPC API

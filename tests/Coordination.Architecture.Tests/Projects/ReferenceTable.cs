@@ -301,7 +301,7 @@ internal static class ReferenceTable
             "tests",
             [
                 .. ForApplications, "Coordination.Aspire.Client", "Coordination.Orleans", "Coordination.Protocol", "Coordination.Processes",
-                OrleansClients,
+                OrleansClients, "Coordination.AspNetCore",
             ],
             [
                 "xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc, "Npgsql", "OpenTelemetry.Exporter.OpenTelemetryProtocol",

@@ -60,8 +60,8 @@ internal static partial class TidyRules
         // Measurements, whose resolution is the period of their timer.
         "tests/Coordination.Benchmarks/",
 
-        // Code of applications: a sample of the docs, and a program that is built from the packages.
-        "tests/Coordination.Client.Tests/Samples/ClientSamples.cs",
+        // Code of applications: the samples of the docs, and a program that is built from the packages.
+        "tests/Coordination.Client.Tests/Samples/",
         "tests/Coordination.Packages.Tests/Shop/Program.cs",
     ];
 

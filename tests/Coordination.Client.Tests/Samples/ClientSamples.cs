@@ -69,23 +69,6 @@ public static class ClientSamples
         // end
     }
 
-    public static void Lead(CoordinationBuilder coordination)
-    {
-        // sample
-        coordination.AddLeaderService("cleanup", async (services, leadership, token) =>
-        {
-            using var timer = new PeriodicTimer(TimeSpan.FromHours(1));
-            while (await timer.WaitForNextTickAsync(token))
-            {
-                await services.GetRequiredService<Archive>().CleanUpAsync(leadership, token);
-            }
-        });
-        coordination.AddLeaderService<NightlyReport>("report")    // class NightlyReport : ILeaderWork
-            .Configure(settings => settings.TimeToLive = TimeSpan.FromSeconds(30));
-
-        // end
-    }
-
     public static void Schedule(CoordinationBuilder coordination)
     {
         // sample
@@ -202,15 +185,6 @@ public static class ClientSamples
         return instances[0].Address;
     }
 
-    /// <summary>The class that the sample of a leader service calls.</summary>
-    public sealed class Archive
-    {
-        private readonly Key _state = "archive";
-
-        public Task CleanUpAsync(ILeadership leadership, CancellationToken cancellationToken) =>
-            leadership.WriteAsync([Operation.Put(_state, "clean")], cancellationToken);
-    }
-
     /// <summary>The message of the sample of a queue.</summary>
     public sealed record Order(int Number);
 
@@ -229,10 +203,4 @@ public static class ClientSamples
     }
 
     private sealed record Customers(string[] Ids);
-
-    private sealed class NightlyReport : ILeaderWork
-    {
-        public Task RunAsync(Leadership leadership, CancellationToken cancellationToken) =>
-            leadership.WriteAsync([Operation.Put("report", "done")], cancellationToken);
-    }
 }

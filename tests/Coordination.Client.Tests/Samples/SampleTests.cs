@@ -34,7 +34,7 @@ public sealed class SampleTests(SharedServers servers)
         builder.Configuration["Registrations:Admin:Address"] = "10.0.0.7";
         var coordination = ClientSamples.Host(builder);
         ClientSamples.HostRegistration(coordination);
-        ClientSamples.Lead(coordination);
+        ElectionSamples.AddClass(coordination);
         ClientSamples.Spread(coordination);
         ClientSamples.Consume(coordination);
         ClientSamples.Schedule(coordination);
@@ -43,7 +43,6 @@ public sealed class SampleTests(SharedServers servers)
 
         await host.StartAsync(TestLimits.Token);
 
-        // The work of the leader "cleanup" starts with a timer of an hour. The work of "report" writes a key.
         var fromStart = new WatchOptions { StartRevision = 1 };
         var written = await FirstAsync(client.Watches.WatchAsync("report", fromStart, TestLimits.Token), static _ => true);
         Assert.Equal("done", written.Events[0].KeyValue.Value.ToString());
@@ -52,8 +51,6 @@ public sealed class SampleTests(SharedServers servers)
         var shipped = await FirstAsync(client.Watches.WatchAsync("shipped", fromStart, TestLimits.Token), static _ => true);
         Assert.Equal("7", shipped.Events[0].KeyValue.Value.ToString());
         await FirstAsync(client.Watches.WatchAsync("outbox/alice", fromStart, TestLimits.Token), static _ => true);
-        var cleanup = new Election(client.Root, "elections/cleanup");
-        await FirstAsync(cleanup.ObserveAsync(TestLimits.Token), static leader => leader is not null);
         var registry = new ServiceRegistry(client.Root);
         foreach (var service in new[] { "orders", "orders-admin" })
         {
@@ -71,7 +68,7 @@ public sealed class SampleTests(SharedServers servers)
         var root = FindRepository(new DirectoryInfo(AppContext.BaseDirectory));
         var files = Directory.GetFiles(Path.Combine(root, "tests/Coordination.Client.Tests/Samples"), "*Samples.cs");
         var source = string.Concat(files.Select(File.ReadAllText));
-        string[] guides = ["client", "services", "locks", "elections", "shards", "jobs-and-queues"];
+        string[] guides = ["client", "services", "locks", "elections", "leaders", "shards", "jobs-and-queues"];
         var document = string.Concat(guides.Select(guide => File.ReadAllText(Path.Combine(root, $"docs/guides/{guide}.md"))));
 
         Assert.Equal(
