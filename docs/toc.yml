@@ -120,6 +120,8 @@
     href: reference/locks.md
   - name: Services and their leaders
     href: reference/services.md
+  - name: Jobs and queues
+    href: reference/jobs-and-queues.md
   - name: The clients for Node and Python
     href: reference/node-and-python.md
   - name: HTTP and gRPC API

@@ -42,7 +42,6 @@ public static class ClientSamples
     public static void HostRegistration(CoordinationBuilder coordination)
     {
         // sample
-        coordination.AddServiceRegistration("orders").WithHealthChecks();
         coordination.AddServiceRegistration("orders-admin").BindConfiguration("Registrations:Admin");
 
         // end
@@ -65,26 +64,6 @@ public static class ClientSamples
             }
             while (await timer.WaitForNextTickAsync(token));
         });
-
-        // end
-    }
-
-    public static void Schedule(CoordinationBuilder coordination)
-    {
-        // sample
-        coordination.AddScheduledJob("invoices", "0 2 * * *", (services, run, token) =>
-                services.GetRequiredService<Invoices>().SendAsync(run.ScheduledTime, token))
-            .Configure(job => job.TimeZone = "Europe/Berlin");
-
-        // end
-    }
-
-    public static void Consume(CoordinationBuilder coordination)
-    {
-        // sample
-        coordination.AddDistributedQueue<Order>("orders");
-        coordination.AddQueueConsumer<Order>("orders", (services, order, token) =>
-            services.GetRequiredService<Shipping>().ShipAsync(order, token));
 
         // end
     }
@@ -183,23 +162,6 @@ public static class ClientSamples
 
         // end
         return instances[0].Address;
-    }
-
-    /// <summary>The message of the sample of a queue.</summary>
-    public sealed record Order(int Number);
-
-    /// <summary>The class that the sample of a consumer calls.</summary>
-    public sealed class Shipping(CoordinationClient client)
-    {
-        public Task ShipAsync(Order order, CancellationToken cancellationToken) =>
-            client.KeyValues.PutAsync("shipped", $"{order.Number}", cancellationToken: cancellationToken);
-    }
-
-    /// <summary>The class that the sample of a job calls.</summary>
-    public sealed class Invoices(CoordinationClient client)
-    {
-        public Task SendAsync(DateTimeOffset day, CancellationToken cancellationToken) =>
-            client.KeyValues.PutAsync("invoiced", $"{day:d}", cancellationToken: cancellationToken);
     }
 
     private sealed record Customers(string[] Ids);

@@ -36,9 +36,6 @@ public sealed class SampleTests(SharedServers servers)
         ClientSamples.HostRegistration(coordination);
         ElectionSamples.AddClass(coordination);
         ClientSamples.Spread(coordination);
-        ClientSamples.Consume(coordination);
-        ClientSamples.Schedule(coordination);
-        builder.Services.AddSingleton<ClientSamples.Shipping>();
         using var host = builder.Build();
 
         await host.StartAsync(TestLimits.Token);
@@ -46,16 +43,9 @@ public sealed class SampleTests(SharedServers servers)
         var fromStart = new WatchOptions { StartRevision = 1 };
         var written = await FirstAsync(client.Watches.WatchAsync("report", fromStart, TestLimits.Token), static _ => true);
         Assert.Equal("done", written.Events[0].KeyValue.Value.ToString());
-        var orders = host.Services.GetRequiredService<DistributedQueue<ClientSamples.Order>>();
-        await orders.EnqueueAsync(new ClientSamples.Order(7), cancellationToken: TestLimits.Token);
-        var shipped = await FirstAsync(client.Watches.WatchAsync("shipped", fromStart, TestLimits.Token), static _ => true);
-        Assert.Equal("7", shipped.Events[0].KeyValue.Value.ToString());
         await FirstAsync(client.Watches.WatchAsync("outbox/alice", fromStart, TestLimits.Token), static _ => true);
         var registry = new ServiceRegistry(client.Root);
-        foreach (var service in new[] { "orders", "orders-admin" })
-        {
-            await FirstAsync(registry.WatchAsync(service, cancellationToken: TestLimits.Token), static instances => instances.Count == 1);
-        }
+        await FirstAsync(registry.WatchAsync("orders-admin", cancellationToken: TestLimits.Token), static found => found.Count == 1);
 
         var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestLimits.Token);
         Assert.Equal(HealthStatus.Healthy, health.Status);
