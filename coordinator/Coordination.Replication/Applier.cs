@@ -3,6 +3,7 @@ using Coordination.Raft.Log;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Metadata;
 using Coordination.Replication.Network;
+using Coordination.Replication.Observing;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Repairs;
 using Coordination.Replication.Waiting;
@@ -44,6 +45,9 @@ internal sealed class Applier(
 
     /// <summary>Gets the data directory, for messages.</summary>
     public string DataDirectory { get; init; } = string.Empty;
+
+    /// <summary>Gets the optional observation of the replica.</summary>
+    public ReplicaObservation? Observation { get; init; }
 
     public PartitionState State => _state;
 
@@ -118,6 +122,11 @@ internal sealed class Applier(
             forwards.LimitResults(result is null ? 0 : _state.LastResultBytes, options.ResultBytesMax);
             AppliedBytes += entry.SizeBytes;
             applied++;
+            if (Observation?.BeginsAfter(entry) == true)
+            {
+                Commit();
+                Observation.Begin(View);
+            }
         }
 
         Commit();
@@ -138,6 +147,7 @@ internal sealed class Applier(
         _state.Unload();
         _state = unloaded;
         Waiters.Publish(View, writes: null);
+        Observation?.Begin(View);
     }
 
     /// <summary>Replaces the state with that of a snapshot.</summary>
@@ -151,6 +161,7 @@ internal sealed class Applier(
         MetadataChanges.Publish(state.View.Metadata.Version);
         watches.Missed();
         Waiters.Publish(View, writes: null);
+        Observation?.Begin(View);
         leases.Replaced();
     }
 
@@ -175,6 +186,7 @@ internal sealed class Applier(
 
         _answers.Clear();
         MetadataChanges.Stop();
+        Observation?.Stop();
     }
 
     /// <summary>Commits the applied commands, and notifies readers, watches and proposers.</summary>
@@ -191,6 +203,10 @@ internal sealed class Applier(
         Volatile.Write(ref _publishedIndex, _state.AppliedIndex);
         MetadataChanges.Publish(View.Metadata.Version);
         var writes = _writes;
+
+        // Keys that move between partitions have no events.
+        Observation?.Current?.OnCommitted(
+            View, ReferenceEquals(_publishedOwnership, View.Ownership) && !writes.Exists(static write => write.IsLarge));
         if (_writes.Count > 0)
         {
             watches.Publish(_writes);
@@ -256,7 +272,7 @@ internal sealed class Applier(
                 }
 
                 var result = _state.Apply(entry.Index.Value, entry.Term.Value, command);
-                OnApplied(command, result);
+                OnApplied(command, entry.SizeBytes, result);
 
                 // Remove the proposal only now. If applying fails, it is completed with all other pending ones.
                 if (proposals.Take(entry.Index, entry.Term) is { } proposal)
@@ -276,7 +292,7 @@ internal sealed class Applier(
         }
     }
 
-    private void OnApplied(Command command, ApplyResult result)
+    private void OnApplied(Command command, long sizeBytes, ApplyResult result)
     {
         if (result.Error != ApplyError.None)
         {
@@ -294,13 +310,15 @@ internal sealed class Applier(
         }
 
         Counters.OnApplied(command, result, _state.LastEvents);
+        KeyEvent[] events = _state.LacksLastEvents || _state.LastEvents.Count == 0 ? [] : [.. _state.LastEvents];
+        Observation?.Current?.OnApplied(command, sizeBytes, result.Revision, events);
         if (_state.LacksLastEvents)
         {
             _writes.Add(new AppliedWrite(result.Revision, []) { IsLarge = true });
         }
-        else if (_state.LastEvents.Count > 0)
+        else if (events.Length > 0)
         {
-            _writes.Add(new AppliedWrite(result.Revision, [.. _state.LastEvents]));
+            _writes.Add(new AppliedWrite(result.Revision, events));
         }
         else if (result.Revision != _revision || result.Delegated is not null)
         {

@@ -120,6 +120,9 @@ public sealed record PartitionReplicaOptions
     /// <summary>Gets the interval of lease checkpoints. Default 5 minutes, as in etcd.</summary>
     public TimeSpan LeaseCheckpointInterval { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>Gets a function that returns whether expiries get their <see cref="Leases.LeaseEndMarks"/>. Default never.</summary>
+    public Func<bool>? MarksExpiry { get; init; }
+
     /// <summary>Gets the duration from which on applying a batch is logged as slow. Default 100 ms.</summary>
     public TimeSpan WarningApplyDuration { get; init; } = TimeSpan.FromMilliseconds(100);
 

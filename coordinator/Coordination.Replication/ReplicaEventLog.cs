@@ -1,5 +1,6 @@
 using Coordination.Raft;
 using Coordination.Raft.Identity;
+using Coordination.Replication.Observing;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication;
@@ -17,6 +18,9 @@ internal sealed class ReplicaEventLog(ILogger logger, PartitionId partition, Tim
     private long _reminderTick;
     private bool _hasReminded;
 
+    /// <summary>Gets the optional receiver of all events.</summary>
+    public LeaderReports? Leaders { get; init; }
+
     /// <summary>Logs events.</summary>
     /// <param name="events">The events, in their order.</param>
     /// <param name="tick">The replica's current tick.</param>
@@ -25,6 +29,7 @@ internal sealed class ReplicaEventLog(ILogger logger, PartitionId partition, Tim
         for (var i = 0; i < events.Count; i++)
         {
             Write(events[i], tick);
+            Leaders?.Add(events[i]);
         }
     }
 

@@ -72,7 +72,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         Members = new MemberChanges(node, options) { Call = Call };
         _messages = new ReplicaMessages(node, storage, _snapshots, network, options) { Fail = _passes.Fail };
         _options = options;
-        _events = new ReplicaEventLog(logger, storage.Partition, options.TickInterval);
+        _events = new ReplicaEventLog(logger, storage.Partition, options.TickInterval) { Leaders = applier.Observation?.Leaders };
         _published = new LeaderView(node.Term.Value, 0, false, 0);
     }
 

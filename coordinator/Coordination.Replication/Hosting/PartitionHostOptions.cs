@@ -1,4 +1,5 @@
 using Coordination.Replication.Network;
+using Coordination.Replication.Observing;
 using Coordination.Replication.Repairs;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine.Metadata;
@@ -94,6 +95,9 @@ public sealed record PartitionHostOptions
     /// a cluster that starts has a leader before clients can renew them. The default is complete.
     /// </summary>
     public Task Listening { get; init; } = Task.CompletedTask;
+
+    /// <summary>Gets an optional function that creates the observer of each replica. It receives the number of the partition.</summary>
+    public Func<uint, IReplicaObserver>? CreateObserver { get; init; }
 
     /// <summary>Gets the options of the replicas.</summary>
     public PartitionReplicaOptions Replica { get; init; } = new();

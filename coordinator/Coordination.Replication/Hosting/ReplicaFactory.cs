@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Replication.Leases;
+using Coordination.Replication.Observing;
 using Coordination.Replication.Snapshots;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine;
@@ -84,6 +85,7 @@ internal sealed class ReplicaFactory(
         {
             Partition = storage.Partition.Value,
             DataDirectory = host.DataDirectory,
+            Observation = Observe(storage.Partition, node, state),
         };
         firstView = null;
         var loop = new ReplicaLoop(node, applier, storage, host.Network, options, logger);
@@ -95,6 +97,23 @@ internal sealed class ReplicaFactory(
         _ = ReportAsync(hosted, storage.Store);
         storage.Opened = store => _ = ReportAsync(hosted, store);
         return hosted;
+    }
+
+    private ReplicaObservation? Observe(PartitionId partition, RaftNode node, PartitionState state)
+    {
+        if (host.CreateObserver?.Invoke(partition.Value) is not { } observer)
+        {
+            return null;
+        }
+
+        var (status, isMember) = (node.GetStatus(), node.Membership.IsMember(node.Id));
+        var observation = new ReplicaObservation(observer, node.Id, isMember ? (status.LastIndex, status.LastTerm) : null);
+        if (isMember && state.AppliedIndex >= status.LastIndex.Value)
+        {
+            observation.Begin(state.View);
+        }
+
+        return observation;
     }
 
     private async Task ReportAsync(HostedPartition hosted, Task<Exception> failed) => Failed(hosted, await failed.ConfigureAwait(false));

@@ -90,11 +90,12 @@ internal sealed class LeaseProposals(PartitionId partition, PartitionReplicaOpti
             id => 1 + ((applier.State.FindLeaseKeys(id)?.Count ?? 0) / KeysPerRevocation));
         var fullDisks = _due.Count > 0 && options.Disks is { IsAnyFull: true } ? options.Disks : null;
         var voters = fullDisks is null ? [] : VotersOf(node);
+        var isMarked = _due.Count > 0 && options.MarksExpiry?.Invoke() == true;
         var deletedBytes = 0L;
         foreach (var id in _due)
         {
             // A revocation that does not fit on the disk would block the compaction that can make space for it.
-            var revocation = new LeaseRevokeCommand(id);
+            var revocation = isMarked ? LeaseEndMarks.Expire(id) : new LeaseRevokeCommand(id);
             var bytes = fullDisks is null ? 0 : applier.State.EstimateDeletionBytes(revocation);
 
             // Propose the revocation in the term in which the lease expired. If the leader is replaced, its entry is, too.

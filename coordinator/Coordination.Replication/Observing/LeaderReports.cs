@@ -1,0 +1,48 @@
+using Coordination.Raft;
+
+namespace Coordination.Replication.Observing;
+
+/// <summary>Reports the changes of leaders and their causes from the events of a replica's core. Only the replica's loop uses it.</summary>
+internal sealed class LeaderReports(IReplicaObserver observer, ulong self)
+{
+    private LeaderEnd _end;
+    private bool _hasPreVoted;
+
+    public void Add(RaftEvent happened)
+    {
+        switch (happened.Kind)
+        {
+            case RaftEventKind.TransferStarted:
+            case RaftEventKind.BecameCandidate when !_hasPreVoted:
+                // Only the target of a transfer skips the pre-vote.
+                _end = LeaderEnd.Transferred;
+                break;
+            case RaftEventKind.TransferAborted:
+                _end = LeaderEnd.Unknown;
+                break;
+            case RaftEventKind.LeaderGone or RaftEventKind.QuorumLost:
+                _end = happened.Kind == RaftEventKind.LeaderGone ? LeaderEnd.Gone : LeaderEnd.TimedOut;
+                observer.OnLeaderLost();
+                break;
+            case RaftEventKind.BecamePreCandidate:
+                _hasPreVoted = true;
+                observer.OnLeaderLost();
+                break;
+            case RaftEventKind.BecameLeader:
+                // A replica that is cut off times out, too. Only the winner knows that a majority has missed the leader.
+                Report(happened, self, _end == LeaderEnd.Unknown ? LeaderEnd.TimedOut : _end);
+                break;
+            case RaftEventKind.LeaderKnown:
+                Report(happened, happened.Peer.Value, _end);
+                break;
+            default:
+                break;
+        }
+    }
+
+    private void Report(RaftEvent happened, ulong leader, LeaderEnd previous)
+    {
+        observer.OnLeaderFound(happened.Term.Value, leader, previous);
+        (_end, _hasPreVoted) = (LeaderEnd.Unknown, false);
+    }
+}

@@ -1,0 +1,28 @@
+using Coordination.Raft;
+using Coordination.Raft.Identity;
+using Coordination.Replication.Observing;
+using static Coordination.Raft.RaftEventKind;
+
+namespace Coordination.Replication.Tests.Observing;
+
+public sealed class LeaderReportsTests
+{
+    [Theory]
+    [InlineData(LeaderEnd.TimedOut, BecamePreCandidate, BecameCandidate, BecameLeader)]
+    [InlineData(LeaderEnd.TimedOut, QuorumLost, LeaderKnown)]
+    [InlineData(LeaderEnd.Gone, LeaderGone, BecamePreCandidate, BecameCandidate, BecameLeader)]
+    [InlineData(LeaderEnd.Transferred, BecameCandidate, BecameLeader)]
+    [InlineData(LeaderEnd.Transferred, TransferStarted, BecameFollower, LeaderKnown)]
+    [InlineData(LeaderEnd.Unknown, TransferStarted, TransferAborted, LeaderKnown)]
+    [InlineData(LeaderEnd.Unknown, BecamePreCandidate, LeaderKnown)]
+    [InlineData(LeaderEnd.Unknown, LeaderGone, LeaderKnown, LeaderKnown)]
+    public void A_replica_reports_only_the_cause_that_it_has_seen(LeaderEnd expected, params RaftEventKind[] events)
+    {
+        var observer = new FakeObserver();
+        var reports = new LeaderReports(observer, self: 1);
+
+        Array.ForEach(events, kind => reports.Add(new RaftEvent(kind, new Term(3), default, new ReplicaId(2))));
+
+        Assert.Equal((3UL, events[^1] == BecameLeader ? 1UL : 2UL, expected), observer.Found);
+    }
+}
