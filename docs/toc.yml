@@ -74,6 +74,8 @@
     href: operations/observability.md
   - name: Web console
     href: operations/console.md
+  - name: Timelines
+    href: operations/timelines.md
   - name: Tokens, rate limits and the audit log
     href: operations/audit.md
   - name: Partitions

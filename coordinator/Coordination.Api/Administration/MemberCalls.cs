@@ -2,6 +2,8 @@ using Coordination.Api.Administration.Conflicts;
 using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Etcd;
+using Coordination.Api.Timelines;
+using Coordination.Api.Timelines.Serving;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
@@ -23,7 +25,7 @@ internal sealed class MemberCalls(IServiceProvider services, AuditReader audit, 
     public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
         uint partition, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
         request.Span is [(byte)PartitionCallKind.MemberUse or (byte)PartitionCallKind.FollowCompaction
-            or (byte)PartitionCallKind.AuditEntries or (byte)PartitionCallKind.ApplicationUsage, ..]
+            or (byte)PartitionCallKind.AuditEntries or (byte)PartitionCallKind.ApplicationUsage or (byte)PartitionCallKind.Timelines, ..]
             ? AnswerAsync((PartitionCallKind)request.Span[0], request[1..])
             : next.AnswerAsync(partition, request, cancellationToken);
 
@@ -43,6 +45,14 @@ internal sealed class MemberCalls(IServiceProvider services, AuditReader audit, 
                 var request = ListUsageRequest.Parser.ParseFrom(payload.Span);
                 return PartitionCallCodec.Answer(
                     await Task.Run(() => services.GetRequiredService<UsageService>().ListOwn(request)).ConfigureAwait(false));
+            }
+
+            if (kind == PartitionCallKind.Timelines)
+            {
+                var question = TimelineQuestion.Parser.ParseFrom(payload.Span);
+                return await services.GetRequiredService<TimelinePeers>().AskSelfAsync(question).ConfigureAwait(false) is { } part
+                    ? PartitionCallCodec.Answer(part)
+                    : PartitionCallCodec.Answer(new Refusal(RefusalKind.FailedPrecondition, "this member has no timelines"));
             }
 
             if (kind == PartitionCallKind.AuditEntries)

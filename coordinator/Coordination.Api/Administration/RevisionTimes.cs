@@ -37,10 +37,10 @@ internal sealed class RevisionTimes : IAsyncDisposable
     /// <summary>Gets the time in whole milliseconds, so that the text of a sample's time leads back to that sample.</summary>
     private DateTime Now => DateTime.UnixEpoch.AddTicks(_time.GetUtcNow().ToUnixTimeMilliseconds() * TimeSpan.TicksPerMillisecond);
 
-    /// <summary>Reads the field <c>time</c> of a request; null if it is empty.</summary>
-    public static DateTime? Read(string time) => time.Length == 0 ? null
+    /// <summary>Reads a time in a request; null if it is empty.</summary>
+    public static DateTime? Read(string time, string field = "time") => time.Length == 0 ? null
         : DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var read) ? read.UtcDateTime
-        : throw RequestField.Refuse("time", "is not a time such as 2026-01-31T12:00:00Z");
+        : throw RequestField.Refuse(field, "is not a time such as 2026-01-31T12:00:00Z");
 
     /// <summary>Returns the revision of a partition at a time; null if it is unknown.</summary>
     public long? FindRevision(uint partition, DateTime time)

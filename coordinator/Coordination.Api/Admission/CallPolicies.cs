@@ -64,7 +64,7 @@ internal static class CallPolicies
         [ServiceNames.Partitions or ServiceNames.Budgets or ServiceNames.Trust, _] => new(High),
 
         [ServiceNames.Health, "Check"] => Probe,
-        [ServiceNames.Folders, "ListFolder"] or [ServiceNames.Audit or ServiceNames.Reflection, _] => new(Bulk),
+        [ServiceNames.Folders, "ListFolder"] or [ServiceNames.Audit or ServiceNames.Timelines or ServiceNames.Reflection, _] => new(Bulk),
         [ServiceNames.Health or ServiceNames.Folders, _] => new(Normal),
         _ => throw new ArgumentException($"{path} needs a row in the table of policies.", nameof(path)),
     };

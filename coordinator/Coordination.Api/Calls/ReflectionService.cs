@@ -20,7 +20,7 @@ internal sealed class ReflectionService : ServerReflection.ServerReflectionBase
         Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
         Services.Descriptor, Queues.Descriptor, Protocol.V1.Configuration.Descriptor, Protocol.V1.Audit.Descriptor, Folders.Descriptor,
         Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, LockStreams.Descriptor, Budgets.Descriptor,
-        Trust.Descriptor, Grpc.Health.V1.Health.Descriptor,
+        Trust.Descriptor, Protocol.V1.Timelines.Descriptor, Grpc.Health.V1.Health.Descriptor,
     ];
 
     public override Task ServerReflectionInfo(

@@ -27,6 +27,7 @@ internal static class ServiceNames
     public const string LockStreams = "coordination.v1.LockStreams";
     public const string Budgets = "coordination.v1.Budgets";
     public const string Trust = "coordination.v1.Trust";
+    public const string Timelines = "coordination.v1.Timelines";
     public const string Health = "grpc.health.v1.Health";
     public const string Reflection = "grpc.reflection.v1alpha.ServerReflection";
 
@@ -34,6 +35,6 @@ internal static class ServiceNames
     public static IReadOnlyCollection<string> All { get; } =
     [
         KeyValues, Watches, Leases, Cluster, Maintenance, Auth, Locks, Elections, Partitions, Registry, Queues, Configuration, Audit,
-        Folders, Batches, Sessions, SessionLocks, SessionElections, LockStreams, Budgets, Trust, Health, Reflection,
+        Folders, Batches, Sessions, SessionLocks, SessionElections, LockStreams, Budgets, Trust, Timelines, Health, Reflection,
     ];
 }

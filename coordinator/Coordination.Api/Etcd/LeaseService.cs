@@ -7,6 +7,7 @@ using Coordination.Api.Requests;
 using Coordination.Api.Requests.Checks;
 using Coordination.Api.Requests.Space;
 using Coordination.Api.Requests.Translation;
+using Coordination.Api.Timelines;
 using Coordination.Partitioning.Leases;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
@@ -24,7 +25,7 @@ namespace Coordination.Api.Etcd;
 /// <summary>etcd's Lease service, but for the stream of renewals (<see cref="KeepAliveStream"/>). From any thread.</summary>
 internal sealed class LeaseService(
     LocalPartition partition, LeaseAccess access, LeaseBudgets budgets, LeaseRevocations revocations, EtcdServiceOptions options,
-    ServiceMetrics metrics, LongBypass bypass)
+    ServiceMetrics metrics, LongBypass bypass, LeaseEndNotes notes)
 {
     private const int CandidatesMax = 1000;
 
@@ -52,6 +53,7 @@ internal sealed class LeaseService(
     {
         await bypass.WaitForShortStallAsync().ConfigureAwait(false);
         await access.CheckRevocationAsync(request.ID, caller).ConfigureAwait(false);
+        notes.Propose(request, caller);
         var outcome = await partition.ExecuteAsync(new LeaseRevokeCommand(request.ID), caller).ConfigureAwait(false);
         await revocations.AwaitAsync(request.ID, options.RequestTimeout).ConfigureAwait(false);
         return new LeaseRevokeResponse { Header = partition.Header(outcome) };

@@ -65,6 +65,9 @@ internal sealed partial class ClusterMembers(
     /// <summary>The feature number from which a member applies grants that ignore the alarm NOSPACE, and closes its reserve.</summary>
     private const byte SpaceReserves = 15;
 
+    /// <summary>The feature number from which a member marks expired leases, and responds to questions about timelines.</summary>
+    private const byte Timelines = 15;
+
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long a change waits for members that start at the same time. It has to end before the client's timeout.</summary>
@@ -252,6 +255,12 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether a member reports what applications use.</summary>
     public bool KnowsBudgets(ulong member) =>
         MemberRows.FindFeatures(_metadata?.Current ?? MetadataSnapshot.Empty, member) >= LeaseOwners;
+
+    /// <summary>Returns whether a member responds to questions about timelines.</summary>
+    public bool KnowsTimelines(ulong member) => MemberRows.FindFeatures(_metadata?.Current ?? MetadataSnapshot.Empty, member) >= Timelines;
+
+    /// <summary>Returns whether all members mark the ends of leases. 0.3.0 can read the marks, so an upgrade need not be final.</summary>
+    public bool CanMarkLeaseEnds() => _metadata is not null && All.All(member => !member.HasStarted || KnowsTimelines(member.Id));
 
     /// <summary>Returns whether a member says which members it is connected to.</summary>
     public bool ReportsConnections(ulong member) =>

@@ -64,4 +64,7 @@ internal enum PartitionCallKind : byte
 
     /// <summary>What applications use on the member. Concerns no partition.</summary>
     ApplicationUsage = 20,
+
+    /// <summary>A part of the member's timelines. Concerns no partition.</summary>
+    Timelines = 21,
 }

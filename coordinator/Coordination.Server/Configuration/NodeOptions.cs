@@ -241,6 +241,15 @@ public sealed record NodeOptions
     /// </summary>
     public long StoreMemoryBytes { get; init; }
 
+    /// <summary>
+    /// Gets the memory in bytes for the timelines of locks, elections and services; 0 to record none. The node uses at most a 64th of its
+    /// heap. The default is 16 MiB.
+    /// </summary>
+    public long TimelineBytes { get; init; } = 16L << 20;
+
+    /// <summary>Gets the age at which entries leave the timelines. The default is a week.</summary>
+    public TimeSpan TimelineRetention { get; init; } = TimeSpan.FromDays(7);
+
     /// <summary>Gets the maximum size of a request in bytes.</summary>
     public int MaxRequestBytes { get => Api.MaxRequestBytes; init => Api = Api with { MaxRequestBytes = value }; }
 

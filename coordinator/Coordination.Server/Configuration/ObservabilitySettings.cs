@@ -60,6 +60,14 @@ internal static class ObservabilitySettings
             "warning-unary-request-duration", SettingForms.Duration(TimeSpan.Zero), static node => node.WarningUnaryRequestDuration,
             static (node, value) => node with { WarningUnaryRequestDuration = value },
             "Duration from which a unary request is logged as slow.", ["experimental-warning-unary-request-duration"]),
+        Section.Option(
+            "timeline-bytes", SettingForms.ZeroOr(1L << 20, 256L << 20), static node => node.TimelineBytes,
+            static (node, value) => node with { TimelineBytes = value },
+            "Memory for the timelines of locks, elections and services, in bytes; 0 records none."),
+        Section.Option(
+            "timeline-retention", SettingForms.Duration(TimeSpan.FromMinutes(1)), static node => node.TimelineRetention,
+            static (node, value) => node with { TimelineRetention = value },
+            "Age at which entries leave the timelines."),
         EnableTracing,
         Section.Option(
             "distributed-tracing-address", SettingForms.RequiredText, static node => TracingOf(node).Address,

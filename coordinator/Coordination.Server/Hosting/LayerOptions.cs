@@ -1,3 +1,4 @@
+using Coordination.Api.Timelines;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication.Hosting;
@@ -56,6 +57,7 @@ internal static class LayerOptions
             SyncWrites = !options.UnsafeNoFsync,
             TickTime = options.TimeProvider,
             LogSynced = member.Metrics.OnLogSynced,
+            CreateObserver = member.Timelines is { } timelines ? timelines.CreateFeed : null,
             Watches = watches with
             {
                 ProgressNotifyInterval = options.WatchProgressNotifyInterval,
@@ -77,9 +79,16 @@ internal static class LayerOptions
                 QuiesceAfterTicks = IdleTimeouts * electionTimeoutTicks,
                 RequestTimeout = options.Api.RequestTimeout,
                 StateCommitted = member.Metrics.OnStateCommitted,
+                MarksExpiry = member.Members.CanMarkLeaseEnds,
             },
         };
     }
+
+    /// <summary>Returns the limits of the timelines; null for a member that records none.</summary>
+    public static TimelineOptions? FindTimelines(NodeOptions options, DataDirectory directory) =>
+        options.TimelineBytes == 0 || directory.Identity.IsWitness
+            ? null
+            : new(Math.Min(options.TimelineBytes, new MemoryShares(AvailableMemory).Timelines), options.TimelineRetention);
 
     /// <summary>Returns the options of the API and the partitions.</summary>
     public static EtcdServiceOptions OfApi(NodeOptions options, DataDirectory directory)

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Coordination.Api.Timelines;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Directories;
 using Coordination.Server.Bootstrap;
@@ -36,6 +37,9 @@ internal sealed class LocalMember : IAsyncDisposable
             directory, new SecondClusterMark(directory), reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>());
         Members = new ClusterMembers(
             directory.Identity, directory.IsNew, options.TimeProvider, logging.Loggers.CreateLogger<ClusterMembers>());
+        Timelines = LayerOptions.FindTimelines(options, directory) is { } timelines
+            ? new TimelineKeeper(timelines, options.TimeProvider, logging.Loggers.CreateLogger<TimelineKeeper>())
+            : null;
         _watchdog = new(tolerance: TimeSpan.Zero, logging.Loggers.CreateLogger("Coordination.Replication"));
     }
 
@@ -71,6 +75,9 @@ internal sealed class LocalMember : IAsyncDisposable
     public NodePorts Ports { get; }
 
     public ClusterMembers Members { get; }
+
+    /// <summary>Gets the keeper of the timelines; null if this member records none.</summary>
+    public TimelineKeeper? Timelines { get; }
 
     /// <summary>Gets a value that indicates whether this start removes all other members from the cluster.</summary>
     public bool TakesOver => Options.ForceNewCluster && !Directory.IsNew;
@@ -120,10 +127,11 @@ internal sealed class LocalMember : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _watchdog.Dispose();
-        return CloseAsync(Logging, _services, Directory, Certificate, Tls);
+        await (Timelines?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await CloseAsync(Logging, _services, Directory, Certificate, Tls);
     }
 
     private static ServiceProvider BuildServices()

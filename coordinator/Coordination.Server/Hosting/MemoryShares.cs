@@ -45,6 +45,9 @@ internal readonly struct MemoryShares(long available)
     /// <summary>Gets the memory for the buffers that client connections reuse.</summary>
     public long Buffers => available / 48;
 
+    /// <summary>Gets the largest size of the timelines. Their inbox and the keys that they follow can take as much again.</summary>
+    public long Timelines => available / 64;
+
     /// <summary>Gets the memory for requests that are not finished.</summary>
     public long Requests => available / 16;
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Coordination.Api.Timelines;
 using Coordination.Api.Watching;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
@@ -14,6 +15,7 @@ using Coordination.Server.Logging;
 using Coordination.Server.Metrics;
 using Coordination.Server.Trust;
 using Coordination.StateMachine.Metadata;
+using Coordination.Storage.Files;
 
 namespace Coordination.Server.Hosting;
 
@@ -51,6 +53,9 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     /// <summary>Gets the outputs of the audit log; null if it is disabled.</summary>
     public AuditOutput? Audit => _member.Logging.Audit;
+
+    /// <inheritdoc cref="LocalMember.Timelines"/>
+    public TimelineKeeper? Timelines => _member.Timelines;
 
     public IMeterFactory Meters => _member.Meters;
 
@@ -129,6 +134,8 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             network.Attach(store);
             member.Members.Attach(store.Default.Metadata);
             member.Incarnation.Attach(store.Default);
+            member.Timelines?.Start(
+                new TimelineHost(store, member.Members), RealFileSystem.Instance, member.Directory.Path, store.ClusterId);
             await TakeOverAsync(member, store, cancellationToken);
             peers = new PeerDirectory(
                 network.Replicas.Network, store.Default, member.Members, member.Options.Locator?.Locations, member.Time,

@@ -15,6 +15,8 @@ using Coordination.Api.Locking.Waiters;
 using Coordination.Api.Locking.Writes;
 using Coordination.Api.Recipes;
 using Coordination.Api.Requests;
+using Coordination.Api.Timelines;
+using Coordination.Api.Timelines.Serving;
 using Coordination.Api.Unary;
 using Coordination.Api.V2;
 using Coordination.Api.Watching;
@@ -87,6 +89,7 @@ internal static class NodeServices
         services.GetService<SettingKeeper>();
         services.GetService<VoteRequest>();
         services.GetService<SecretPublisher>();
+        services.GetService<TimelineCopies>();
         services.GetRequiredService<IServiceAccounts>();
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
@@ -284,6 +287,9 @@ internal static class NodeServices
         AddService<QueueService, QueueMethods>(services);
         AddService<DocumentService, DocumentMethods>(services);
         AddService<AuditService, AuditMethods>(services);
+        services.AddSingleton<LeaseEndNotes>();
+        services.AddSingleton<TimelinePeers>();
+        AddService<TimelineService, TimelineMethods>(services);
         services.AddSingleton<JoinService>();
         services.AddSingleton<ProxyJoinService>();
         services.AddSingleton<TokenCheck>();
@@ -316,6 +322,12 @@ internal static class NodeServices
         if (foundation.Audit is { } audit)
         {
             services.AddSingleton<IAuditOutput>(audit);
+        }
+
+        if (foundation.Timelines is { } timelines)
+        {
+            services.AddSingleton(timelines);
+            services.AddSingleton<TimelineCopies>();
         }
 
         if (TokenSettings.FindJwt(options.AuthToken) is { } jwt)

@@ -113,6 +113,8 @@ internal static class MethodTable
         Row(Partitions.Descriptor, "JoinPartition", new JoinPartitionRequest { PartitionId = 1 }, $"POST {Partition}/join"),
         Row(Partitions.Descriptor, "DropPartition", new DropPartitionRequest { PartitionId = 1 }, $"DELETE {Partition}"),
         Row(V1.Audit.Descriptor, "ListEntries", new ListEntriesRequest(), "GET /v1/audit"),
+        Row(V1.Timelines.Descriptor, "GetTimeline", new GetTimelineRequest { Name = Name }, "GET /v1/timeline"),
+        Row(V1.Timelines.Descriptor, "ListTimelines", new ListTimelinesRequest(), MethodNeed.User, "GET /v1/timelines"),
         Row(Budgets.Descriptor, "ListUsage", new ListUsageRequest(), "GET /v1/applications"),
         Row(
             Budgets.Descriptor, "ListOwnedLeases", new ListOwnedLeasesRequest { Application = "a" },

@@ -45,7 +45,7 @@ internal static class WorstRequests
         "Queues/Acknowledge,Release,Extend,GiveUp,Count,ListQueues,RequeueAll,Requeue,DeleteDeadLetter",
         "Sessions/OpenSession,RenewSession,EndSession", "Locks/ReleaseLock", "Elections/Resign", "Budgets/ListUsage,ListOwnedLeases",
         "Trust/CreateJoinToken,ListJoinTokens,RevokeJoinToken,GetAuthority,RotateAuthority,Join,JoinProxy",
-        "Trust/ExportAuthority,SetClusterAddress,ListSettings",
+        "Trust/ExportAuthority,SetClusterAddress,ListSettings", "Timelines/GetTimeline,ListTimelines",
     ];
 
     public static IEnumerable<Load> Rows =>

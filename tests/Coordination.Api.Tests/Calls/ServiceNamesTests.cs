@@ -16,7 +16,7 @@ public sealed class ServiceNamesTests
             Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
             Services.Descriptor, Protocol.V1.Queues.Descriptor, Protocol.V1.Configuration.Descriptor, Protocol.V1.Audit.Descriptor,
             Folders.Descriptor, Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, LockStreams.Descriptor,
-            Budgets.Descriptor, Trust.Descriptor, global::Grpc.Health.V1.Health.Descriptor,
+            Budgets.Descriptor, Trust.Descriptor, Protocol.V1.Timelines.Descriptor, global::Grpc.Health.V1.Health.Descriptor,
             global::Grpc.Reflection.V1Alpha.ServerReflection.Descriptor,
         ];
 
