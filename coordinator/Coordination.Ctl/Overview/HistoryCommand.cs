@@ -5,30 +5,138 @@ using Coordination.Ctl.Printing;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Google.Protobuf;
+using Grpc.Core;
 
 namespace Coordination.Ctl.Overview;
 
-/// <summary>The command <c>history</c>: the changes of a key, with user and time if the members write an audit log.</summary>
+/// <summary>
+/// The command <c>history</c>: the timeline of a lock, an election or a service, or the changes of a key, with user and time if the members
+/// write an audit log.
+/// </summary>
 internal static class HistoryCommand
 {
     private const int ValueCharacters = 60;
 
-    public static readonly Command Command = new("history", "Shows who changed a key, and when", RunAsync)
+    private static readonly string[] Prefixes = ["locks/", "elections/", "services/"];
+
+    public static readonly Command Command = new("history", "Shows who held a lock, led, served or changed a key, and when", RunAsync)
     {
         IsAddition = true,
-        Arguments = "<key>",
+        Arguments = "<name or key>",
         ArgumentsMax = 1,
         Description = """
-            The changes since the last compaction come from the store. Who made them, and when, comes from the audit logs of the members,
-            which --audit-log turns on and users with the role root can read.
+            For a name such as locks/orders, elections/report or services/shop, it shows each holder or instance, and why it ended. The
+            cluster's own leaders are in .cluster. Times are local, such as 03:00 or '2026-01-31 03:00:15', or 10m for ten minutes ago.
+
+            For a key, the changes since the last compaction come from the store. Who made them, and when, comes from the audit logs of the
+            members, which --audit-log turns on and users with the role root can read.
             """,
+        Flags =
+        [
+            Flag.Text("at", "only what lasted in this minute or second"),
+            Flag.Text("since", "only what lasted until this time or longer"),
+            Flag.Text("until", "only what began before this time"),
+            Flag.Number("limit", "the number of the newest entries of a name", 100),
+        ],
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
     {
-        invocation.Parsed.Require(1, "history needs a key: coordctl history KEY");
-        var key = ByteString.CopyFromUtf8(invocation.Parsed[0]);
-        var changes = await KeyChanges.ReadAsync(invocation.Connection, key);
+        var parsed = invocation.Parsed.Require(1, "history needs a name or a key: coordctl history locks/NAME");
+        var request = ReadRequest(parsed);
+        var (name, isTimed) = (request.Name, request.From.Length + request.To.Length > 0 || parsed.Has("limit"));
+        var key = ByteString.CopyFromUtf8(parsed[0]);
+        var isName = await HasTimelineAsync(invocation, name);
+        if (!isTimed && (!isName || await ExistsAsync(invocation, key)))
+        {
+            var changes = await KeyChanges.ReadAsync(invocation.Connection, key);
+            if (changes.Count > 0 || await FindFullNameAsync(invocation, name) is not { } full)
+            {
+                await WriteChangesAsync(invocation, key, changes);
+                return ExitCode.Success;
+            }
+
+            request.Name = full;
+        }
+        else if (!isName)
+        {
+            request.Name = await FindFullNameAsync(invocation, name) ?? name;
+        }
+
+        await TimelineReport.WriteAsync(invocation, request, parsed.Number("limit"));
+        return ExitCode.Success;
+    }
+
+    private static GetTimelineRequest ReadRequest(ParsedArguments parsed)
+    {
+        if (parsed.Number("limit") < 1 || (parsed.Has("at") && (parsed.Has("since") || parsed.Has("until"))))
+        {
+            throw CommandException.BadArguments("--limit must be at least 1, and --at excludes --since and --until");
+        }
+
+        var at = FindTime("at");
+        return new GetTimelineRequest
+        {
+            Name = parsed[0].TrimEnd('/'),
+            From = Write((at ?? FindTime("since"))?.Start),
+            To = Write((at ?? FindTime("until"))?.End),
+        };
+
+        (DateTimeOffset Start, DateTimeOffset End)? FindTime(string flag) => !parsed.Has(flag) ? null
+            : TimeArgument.Find(parsed.Text(flag), DateTimeOffset.UtcNow, TimeZoneInfo.Local)
+                ?? throw CommandException.BadArguments(
+                    $"--{flag} is not a time; write 03:00, '2026-01-31 03:00:15', or 10m for ten minutes ago");
+
+        static string Write(DateTimeOffset? time) => time?.ToString("O", CultureInfo.InvariantCulture) ?? string.Empty;
+    }
+
+    /// <summary>Returns false for etcd and earlier releases, too.</summary>
+    private static async Task<bool> HasTimelineAsync(Invocation invocation, string name)
+    {
+        var request = new ListTimelinesRequest { Prefix = name, Limit = 1 };
+        try
+        {
+            var found = await invocation.Connection.CallAsync(
+                (server, call) => new Timelines.TimelinesClient(server.Calls).ListTimelinesAsync(request, call));
+            return found.Names is [var first] && first.Name == name;
+        }
+        catch (RpcException refusal) when (
+            refusal.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition or StatusCode.InvalidArgument)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Applications leave out the prefix of a name, so people do, too.</summary>
+    private static async Task<string?> FindFullNameAsync(Invocation invocation, string name)
+    {
+        foreach (var prefix in Prefixes)
+        {
+            if (await HasTimelineAsync(invocation, prefix + name))
+            {
+                return prefix + name;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>It reads only the member's own state, because timelines are also read while the cluster has no leader.</summary>
+    private static async Task<bool> ExistsAsync(Invocation invocation, ByteString key)
+    {
+        var request = new RangeRequest { Key = key, CountOnly = true, Serializable = true };
+        try
+        {
+            return (await invocation.Connection.CallAsync((server, call) => server.KeyValues.RangeAsync(request, call))).Count > 0;
+        }
+        catch (RpcException refusal) when (refusal.StatusCode == StatusCode.PermissionDenied)
+        {
+            return false;
+        }
+    }
+
+    private static async Task WriteChangesAsync(Invocation invocation, ByteString key, IReadOnlyList<Event> changes)
+    {
         var trail = changes.Count == 0
             ? AuditTrail.Empty
             : await AuditTrail.ReadAsync(invocation.Connection, changes[0].Kv.ModRevision, changes[^1].Kv.ModRevision);
@@ -47,8 +155,6 @@ internal static class HistoryCommand
         {
             await Console.Error.WriteLineAsync(problem);
         }
-
-        return ExitCode.Success;
     }
 
     private static string? TimeOf(AuditEntry? entry) =>
