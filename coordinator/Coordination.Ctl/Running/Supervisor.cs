@@ -98,6 +98,19 @@ internal sealed class Supervisor(
             : handover.IsCancellationRequested ? "is handed over"
             : failure.IsCancellationRequested ? "needs a program whose check passes"
             : null;
+        if (ending.IsCancellationRequested || group.IsExpired)
+        {
+            leadership?.Explain(RevocationReason.Expired);
+        }
+        else if (failure.IsCancellationRequested)
+        {
+            leadership?.Explain(RevocationReason.Failed("the program's check failed"));
+        }
+        else if (!stop.IsCancellationRequested && await program.Exit is not 0 and var code)
+        {
+            leadership?.Explain(RevocationReason.Failed($"the program exited with code {code}"));
+        }
+
         await StopAsync(program, group, instance, ending);
         if (reason is not null)
         {

@@ -139,6 +139,15 @@ public sealed partial class LeaderService : BackgroundService
         {
             var result = await OwnedWork.RunAsync(
                 _election.Name.ToString(), stop => _work(leadership, stop), _logger, TimeProvider.System, token).ConfigureAwait(false);
+            if (result is { IsInterrupted: false, Failure: { } error })
+            {
+                leadership.Explain(RevocationReason.Failed($"{error.GetType().Name}: {error.Message}"));
+            }
+            else if (result.IsInterrupted && !leadership.IsLost && leadership.Remaining <= _options.StopMargin)
+            {
+                leadership.Explain(RevocationReason.Expired);
+            }
+
             if (result.Failure is { } failure)
             {
                 ExceptionDispatchInfo.Throw(failure);

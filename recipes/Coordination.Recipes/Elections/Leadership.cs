@@ -103,7 +103,9 @@ public sealed class Leadership : ILeadership
             .ConfigureAwait(false);
         return result.Succeeded
             ? result
-            : throw new LockLostException($"This process is not the leader any more; its token was {FencingToken}. Nothing was written.");
+            : throw new LockLostException(
+                $"This process is not the leader any more ({await _handle.FindLossReasonAsync().ConfigureAwait(false)}); its token was "
+                + $"{FencingToken}. Nothing was written.");
     }
 
     /// <summary>Writes a key if this process is still the leader; see <see cref="WriteAsync"/>.</summary>
@@ -138,6 +140,9 @@ public sealed class Leadership : ILeadership
             await _included.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    /// <summary>Sets the reason that the resignation gives for the timeline. It has no effect with the caller's session.</summary>
+    internal void Explain(RevocationReason reason) => _candidacy?.Session.Reason = reason;
 
     /// <summary>
     /// Takes over another leadership with the same session, so that the loss or handover of either one ends both. Returns this one.

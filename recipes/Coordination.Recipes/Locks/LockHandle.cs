@@ -81,7 +81,9 @@ public sealed class LockHandle : ILockHandle
         var result = await _store.KeyValues.When(HeldCondition).Then([.. operations]).CommitAsync(cancellationToken).ConfigureAwait(false);
         return result.Succeeded
             ? result
-            : throw new LockLostException($"The lock with token {FencingToken} was lost. Nothing was written; acquire the lock again.");
+            : throw new LockLostException(
+                $"The lock with token {FencingToken} was lost ({await FindLossReasonAsync().ConfigureAwait(false)}). Nothing was written; "
+                + "acquire the lock again.");
     }
 
     /// <summary>Writes a key if the lock is held; see <see cref="WriteAsync"/>.</summary>
@@ -101,4 +103,7 @@ public sealed class LockHandle : ILockHandle
         _store.Scope.Remove(this);
         return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _hold.ReleaseAsync() : ValueTask.CompletedTask;
     }
+
+    /// <inheritdoc cref="LossReasons.FindAsync"/>
+    internal Task<string> FindLossReasonAsync() => _ownership.FindLossReasonAsync();
 }

@@ -15,6 +15,7 @@ internal sealed class KeyOwnership : IDropListener
     /// <summary>Null if the session ends with the ownership, so that its token can be used.</summary>
     private readonly CancellationTokenSource? _lost;
     private volatile bool _isRemoved;
+    private int _isLogged;
 
     /// <summary>Begins to watch the key.</summary>
     /// <param name="store">The namespace of the key.</param>
@@ -41,6 +42,9 @@ internal sealed class KeyOwnership : IDropListener
 
     public TimeSpan Remaining => _session.Remaining;
 
+    /// <inheritdoc cref="LossReasons.FindAsync"/>
+    public Task<string> FindLossReasonAsync() => LossReasons.FindAsync(_store, Holder, _session);
+
     /// <summary>Called before the holder tries to delete the key itself. The loss of the session still counts.</summary>
     public void IgnoreRemoval() => _watching.Cancel();
 
@@ -64,7 +68,21 @@ internal sealed class KeyOwnership : IDropListener
     private void OnSessionLost()
     {
         IgnoreRemoval();
+        if (_session.Cause != LeaseLossCause.Disposed)
+        {
+            LogLoss();
+        }
+
         _lost?.Cancel();
+    }
+
+    /// <summary>Only locks and elections have a timeline. The log does not delay the notice of the loss.</summary>
+    private void LogLoss()
+    {
+        if (_entry is not null && Interlocked.Exchange(ref _isLogged, 1) == 0)
+        {
+            _ = Task.Run(() => LossReasons.LogAsync(_store, Holder, _session));
+        }
     }
 
     private async Task WatchAsync(Task<bool> removal)
@@ -87,6 +105,7 @@ internal sealed class KeyOwnership : IDropListener
         else
         {
             _store.Scope.Cancel(_lost);
+            LogLoss();
         }
     }
 }

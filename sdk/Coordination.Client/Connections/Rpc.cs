@@ -54,6 +54,8 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
 
     public static Rpc CreatePartition { get; } = new(Partitions, "CreatePartition", OperationClass.Write);
 
+    public static Rpc GetTimeline { get; } = new("coordination.v1.Timelines", "GetTimeline", OperationClass.Repeatable);
+
     public static Rpc Acquire { get; } = new(LockStreams, "Acquire", OperationClass.Repeatable);
 
     public static Rpc Release { get; } = new(LockStreams, "Release", OperationClass.Repeatable);

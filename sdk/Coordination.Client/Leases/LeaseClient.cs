@@ -75,7 +75,8 @@ public sealed class LeaseClient
     /// <exception cref="LeaseNotFoundException">The lease does not exist.</exception>
     /// <exception cref="OutcomeUnknownException">The response was lost; the lease may or may not be revoked.</exception>
     /// <exception cref="UnavailableException">No server responded in time; nothing was changed.</exception>
-    public Task RevokeAsync(LeaseId id, CancellationToken cancellationToken = default) => RevokeAsync(Rpc.Revoke, id, cancellationToken);
+    public Task RevokeAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        RevokeAsync(Rpc.Revoke, id, reason: null, cancellationToken);
 
     /// <summary>Returns the state of a lease, or null when it does not exist.</summary>
     /// <param name="id">The lease.</param>
@@ -149,12 +150,28 @@ public sealed class LeaseClient
     }
 
     /// <summary>Revokes a lease, and tries the next endpoint if a response is lost or late.</summary>
-    internal Task<Etcd.LeaseRevokeResponse> RevokeRepeatablyAsync(LeaseId id, CancellationToken cancellationToken) =>
-        RevokeAsync(RepeatableRevoke, id, cancellationToken);
+    internal Task<Etcd.LeaseRevokeResponse> RevokeRepeatablyAsync(
+        LeaseId id, RevocationReason? reason, CancellationToken cancellationToken) =>
+        RevokeAsync(RepeatableRevoke, id, reason, cancellationToken);
 
-    private Task<Etcd.LeaseRevokeResponse> RevokeAsync(Rpc rpc, LeaseId id, CancellationToken cancellationToken)
+    /// <summary>Returns how the timeline describes the end of a hold; null if it knows no abnormal one.</summary>
+    /// <param name="key">The key of the holder.</param>
+    /// <param name="token">Its fencing token.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="CoordinationException">The server has no timelines, or does not respond.</exception>
+    internal async Task<string?> FindAbnormalEndAsync(Key key, long token, CancellationToken cancellationToken)
     {
-        var request = new Etcd.LeaseRevokeRequest { ID = id.Value };
+        var full = _prefix.Add(key).ToStringUtf8();
+        var request = new Protocol.V1.GetTimelineRequest { Name = full[..Math.Max(0, full.LastIndexOf('/'))], FencingToken = token };
+        var response = await _caller.CallAsync(
+            Rpc.GetTimeline, (endpoint, call) => new Protocol.V1.Timelines.TimelinesClient(endpoint.Calls).GetTimelineAsync(request, call),
+            cancellationToken).ConfigureAwait(false);
+        return response.Entries.FirstOrDefault(static entry => entry.Reason is "expired" or "crashed" or "removed")?.Description;
+    }
+
+    private Task<Etcd.LeaseRevokeResponse> RevokeAsync(Rpc rpc, LeaseId id, RevocationReason? reason, CancellationToken cancellationToken)
+    {
+        var request = new Etcd.LeaseRevokeRequest { ID = id.Value, Reason = reason?.Name ?? "", Detail = reason?.Detail ?? "" };
         return _caller.CallAsync(rpc, (endpoint, call) => endpoint.Leases.LeaseRevokeAsync(request, call), cancellationToken);
     }
 

@@ -7,7 +7,7 @@ namespace Coordination.Client;
 internal static class LeaseRevocation
 {
     /// <summary>Starts the revocation. The task completes after the first call, and never fails; retries run in the background.</summary>
-    public static async Task StartAsync(LeaseClient client, LeaseKeeper keeper, LeaseId lease)
+    public static async Task StartAsync(LeaseClient client, LeaseKeeper keeper, LeaseId lease, RevocationReason? reason = null)
     {
         if (!await TrySendAsync(RevokeAsync, keeper, lease).ConfigureAwait(false))
         {
@@ -15,7 +15,7 @@ internal static class LeaseRevocation
             _ = TrySendAsync(token => Retry.UntilAnsweredAsync(RevokeAsync, token), keeper, lease);
         }
 
-        Task<Etcd.LeaseRevokeResponse> RevokeAsync(CancellationToken token) => client.RevokeRepeatablyAsync(lease, token);
+        Task<Etcd.LeaseRevokeResponse> RevokeAsync(CancellationToken token) => client.RevokeRepeatablyAsync(lease, reason, token);
     }
 
     /// <summary>Returns false if the request must be repeated.</summary>

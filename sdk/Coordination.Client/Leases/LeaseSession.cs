@@ -111,6 +111,9 @@ public sealed class LeaseSession : IAsyncDisposable
     /// </summary>
     internal bool HasChangingKeys { get => _lease.HasChangingKeys; set => _lease.HasChangingKeys = value; }
 
+    /// <summary>Gets or sets the reason that the revocation gives; null for a normal end.</summary>
+    internal RevocationReason? Reason { get; set; }
+
     /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
     internal CancellationToken ClientStopping => _keeper.Stopping;
 
@@ -142,7 +145,8 @@ public sealed class LeaseSession : IAsyncDisposable
         }
 
         // The servers can still have the lease of a lost session, and its keys would block locks and elections.
-        var revocation = LeaseRevocation.StartAsync(_client, _keeper, Id);
+        var reason = Cause == LeaseLossCause.NotRenewedInTime ? RevocationReason.Expired : Reason;
+        var revocation = LeaseRevocation.StartAsync(_client, _keeper, Id, reason);
         if (Cause == LeaseLossCause.Disposed)
         {
             await revocation.WaitAsync(RevokeMax, _keeper.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

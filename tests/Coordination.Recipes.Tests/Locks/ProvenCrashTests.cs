@@ -28,6 +28,7 @@ public sealed class ProvenCrashTests(SharedServers servers) : IDisposable
         Assert.Equal(0, await CrashRecovery.RevokeAbandonedAsync(client.Leases, Sessions, Cancelled));
         Assert.Equal(0, await CrashRecovery.RevokeAbandonedAsync(client.Leases, copy, Cancelled));
         Assert.Null(await client.Locks.TryAcquireAsync("report", cancellationToken: Cancelled));
+        var held = (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("locks/report/"), cancellationToken: Cancelled)).KeyValues[0];
         await holder.Kill();
 
         await using (var successor = Connect(kind, client.Root.Prefix, Sessions))
@@ -37,6 +38,10 @@ public sealed class ProvenCrashTests(SharedServers servers) : IDisposable
         }
 
         Assert.Empty(Directory.GetFiles(copy));
+        if (kind != ServerKind.Etcd)
+        {
+            Assert.Equal("crashed: its process ended", await client.Leases.FindAbnormalEndAsync(held.Key, held.CreateRevision, Cancelled));
+        }
     }
 
     [Fact]

@@ -46,7 +46,8 @@ internal sealed partial class CrashRecovery(string? directory, ILogger logger)
         {
             try
             {
-                await Retry.UntilAnsweredAsync(token => client.RevokeRepeatablyAsync(lease, token), stop).ConfigureAwait(false);
+                await Retry.UntilAnsweredAsync(token => client.RevokeRepeatablyAsync(lease, RevocationReason.Crashed, token), stop)
+                    .ConfigureAwait(false);
                 Interlocked.Increment(ref revoked);
             }
             catch (Exception refusal) when (refusal is LeaseNotFoundException or RequestRefusedException)
