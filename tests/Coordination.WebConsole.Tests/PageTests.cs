@@ -20,7 +20,7 @@ public sealed class PageTests(ConsoleServer server)
         ("elections", "leads"), ("queues", "mail"), ("queues/mail", "broken address"),
         ("jobs", "No space left"), ("config", "web"), ("config/web", "in force"),
         ("keys?prefix=shop/", "products/"), ("key?name=shop/settings", "currency"), ("events?prefix=shop/", "shop/open"),
-        ("backups", "The bucket is full."),
+        ("backups", "The bucket is full."), ("timelines?name=services/orders", "still registered"),
         ("leases", "locks/nightly-report/"), ("partitions", "all others"), ("users", "Every client can read"),
         ("applications", "There is no application"),
     ];

@@ -38,6 +38,8 @@ namespace Coordination.WebConsole.Api;
 [JsonSerializable(typeof(ListPartitionsResponse))]
 [JsonSerializable(typeof(ListEntriesResponse))]
 [JsonSerializable(typeof(ListUsageResponse))]
+[JsonSerializable(typeof(GetTimelineResponse))]
+[JsonSerializable(typeof(ListTimelinesResponse))]
 [JsonSerializable(typeof(ListFolderResponse))]
 [JsonSerializable(typeof(ListPartsResponse))]
 [JsonSerializable(typeof(GetRevisionsResponse))]

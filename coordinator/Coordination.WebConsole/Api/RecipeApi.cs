@@ -197,6 +197,19 @@ internal sealed class RecipeApi(HttpApi http)
         }
     }
 
+    /// <summary>Returns the newest entries of a timeline that overlap a period.</summary>
+    public Task<GetTimelineResponse> GetTimelineAsync(
+        string name, DateTimeOffset from, DateTimeOffset? to, int limit, CancellationToken cancellationToken) => GetAsync(
+        $"timeline?name={Escape(name)}&from={StoredTime.Write(from)}&limit={limit}"
+            + (to is { } end ? $"&to={StoredTime.Write(end)}" : null),
+        ApiJson.Default.GetTimelineResponse, cancellationToken);
+
+    /// <summary>Lists the names after another one that have entries since a time, and at least so many abnormal endings.</summary>
+    public Task<ListTimelinesResponse> ListTimelinesAsync(
+        string prefix, DateTimeOffset from, int minAbnormal, string after, CancellationToken cancellationToken) => GetAsync(
+        $"timelines?prefix={Escape(prefix)}&from={StoredTime.Write(from)}&min_abnormal={minAbnormal}&after={Escape(after)}",
+        ApiJson.Default.ListTimelinesResponse, cancellationToken);
+
     private static string Search(string text) => text.Length == 0 ? string.Empty : $"&search={Escape(text)}";
 
     private static string Escape(string name) => Uri.EscapeDataString(name);
