@@ -9,6 +9,9 @@ internal interface IWorkloadSource
     /// <summary>Lists the queues that have dead letters.</summary>
     Task<IReadOnlyList<(string Queue, long Dead)>> ListDeadLettersAsync();
 
+    /// <summary>Lists the elections that the user may read, and that have enough abnormal endings to be reported.</summary>
+    Task<IReadOnlyList<UnstableElection>> ListUnstableElectionsAsync();
+
     /// <summary>Reads the first keys with a prefix.</summary>
     Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit);
 }

@@ -71,4 +71,6 @@ internal enum Problem
     ClientMemoryIsShort,
     SeveralClusters,
     MemberChangeWaits,
+    LeaderFails,
+    LeaderChangesOften,
 }

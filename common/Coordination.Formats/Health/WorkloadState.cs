@@ -42,6 +42,9 @@ internal sealed record WorkloadState
     /// <summary>Gets the expected proxies without a report, and the keys that list them.</summary>
     public IReadOnlyList<(string Proxy, string Key)> MissingProxies { get; init; } = [];
 
+    /// <summary>Gets the elections whose leaders fail or change often. It is empty if the servers have no timelines.</summary>
+    public IReadOnlyList<UnstableElection> UnstableElections { get; init; } = [];
+
     /// <summary>Gets a sentence for each reason why something was not checked.</summary>
     public IReadOnlyList<string> NotChecked { get; init; } = [];
 
@@ -51,6 +54,7 @@ internal sealed record WorkloadState
 
     public static async Task<WorkloadState> ReadAsync(IWorkloadSource source)
     {
+        var elections = source.ListUnstableElectionsAsync();
         var expectedServices = source.ReadAsync(ExpectedKeys.Default.Services, ExpectedKeys.ServicesMax);
         var expectedProxies = source.ReadAsync(ExpectedKeys.Default.Proxies, ProxiesMax);
         var (services, queues) = (source.ListServicesAsync(), source.ListDeadLettersAsync());
@@ -93,6 +97,7 @@ internal sealed record WorkloadState
             .ExceptBy(own.Select(static one => one.Proxy), static one => one.Proxy);
         return state with
         {
+            UnstableElections = await TakeAsync(elections, "leaders", []).ConfigureAwait(false),
             LostServices = state.HasServices ? [.. lost] : [],
             MissingProxies = reports.IsCompletedSuccessfully ? [.. missing] : [],
             Proxies = [.. own.UnionBy(earlier, static one => one.Proxy)],

@@ -24,6 +24,18 @@ internal sealed class WorkloadSource(Connection connection, ServerEndpoint serve
             .Queues.Select(static queue => (queue.Name, (long)queue.Dead)),
     ];
 
+    public async Task<IReadOnlyList<UnstableElection>> ListUnstableElectionsAsync()
+    {
+        var request = new ListTimelinesRequest
+        {
+            Prefix = UnstableElection.Prefix,
+            From = StoredTime.Write(DateTimeOffset.UtcNow - UnstableElection.Period),
+            MinAbnormal = UnstableElection.AbnormalMin,
+        };
+        var found = await CallAsync((calls, call) => new Timelines.TimelinesClient(calls.Calls).ListTimelinesAsync(request, call));
+        return [.. found.Names.Select(static one => new UnstableElection(one.Name, one.Abnormal, one.Failed, one.LastAbnormal))];
+    }
+
     public async Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit)
     {
         var request = new RangeRequest

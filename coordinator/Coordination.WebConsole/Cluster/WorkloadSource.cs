@@ -29,6 +29,14 @@ internal sealed class WorkloadSource(HttpApi http, EtcdApi etcd, RecipeApi recip
     public async Task<IReadOnlyList<(string Queue, long Dead)>> ListDeadLettersAsync() =>
         [.. (await CallAsync(ListQueuesAsync)).Queues.Select(static queue => (queue.Name, queue.Dead))];
 
+    public async Task<IReadOnlyList<UnstableElection>> ListUnstableElectionsAsync()
+    {
+        var from = DateTimeOffset.UtcNow - UnstableElection.Period;
+        var found = await CallAsync(
+            token => recipes.ListTimelinesAsync(UnstableElection.Prefix, from, UnstableElection.AbnormalMin, string.Empty, token));
+        return [.. found.Names.Select(static one => new UnstableElection(one.Name, one.Abnormal, one.Failed, one.LastAbnormal))];
+    }
+
     public async Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit)
     {
         if (!session.CanRead(KeyRange.Prefix(prefix)))

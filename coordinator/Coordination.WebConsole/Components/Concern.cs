@@ -37,6 +37,7 @@ public sealed record Concern(string Kind, string Text, string? Page = null)
         Problem.DeadlockIsSuspected => "locks",
         Problem.ChecksAreInDoubt => "services",
         Problem.CoordinatorRefusesWrites or Problem.CoordinatorStoreIsNearlyFull => "partitions",
+        Problem.LeaderFails or Problem.LeaderChangesOften => Timelines.TimelineLinks.Of(finding.Subject),
         Problem.ZoneCannotFail => "#zones",
         _ => "#members",
     });

@@ -163,6 +163,8 @@ public sealed class WorkloadTests
 
         public Task<IReadOnlyList<(string Queue, long Dead)>> ListDeadLettersAsync() => Task.FromResult<IReadOnlyList<(string, long)>>([]);
 
+        public Task<IReadOnlyList<UnstableElection>> ListUnstableElectionsAsync() => Task.FromResult<IReadOnlyList<UnstableElection>>([]);
+
         public Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit) => Task.FromResult<IReadOnlyList<StoredKey>>(
         [
             .. keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)).Take(limit)
