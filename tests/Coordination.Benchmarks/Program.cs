@@ -37,6 +37,7 @@ return args switch
     ["scale", .. var rest] => await ScaleCommand.RunAsync(rest),
     ["recipes", .. var rest] => await RecipesCommand.RunAsync(rest),
     ["locks", .. var rest] => await LocksCommand.RunAsync(rest),
+    ["timelines", var coordinator] => await TimelinesCommand.RunAsync(coordinator),
     ["sessions", var coordinator] => await SessionsCommand.RunAsync(coordinator),
     [LockCallers.Role, var store, var address] => await LockCallers.ServeAsync(store, address),
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
@@ -68,6 +69,6 @@ static int Usage()
         + "partitions COORDINATOR | recipes COORDINATOR | locks COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
         + "leaders PROXY COORDINATOR | rollouts simulated | rollouts PROXY COORDINATOR | bad-instance PROXY COORDINATOR [fault] | "
         + "grains COORDINATOR | web COORDINATOR | shop | site COORDINATOR [part] | discovery COORDINATOR | console COORDINATOR | "
-        + "sessions COORDINATOR | scale COORDINATOR [options] | allocations PID SECONDS");
+        + "sessions COORDINATOR | timelines COORDINATOR | scale COORDINATOR [options] | allocations PID SECONDS");
     return 2;
 }

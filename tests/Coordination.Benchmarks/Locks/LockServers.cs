@@ -13,6 +13,9 @@ internal sealed class LockServers(string store) : IAsyncDisposable
 {
     public const string Coordinator = "coordinator";
 
+    /// <summary>The coordinator without timelines.</summary>
+    public const string Unrecorded = "unrecorded";
+
     /// <summary>The coordinator with clients that reach only a follower, as behind a balancer.</summary>
     public const string Follower = "follower";
 
@@ -50,16 +53,17 @@ internal sealed class LockServers(string store) : IAsyncDisposable
     /// <summary>Returns the first server of a process in a run. Where clients do not move to the leader, each server gets a turn.</summary>
     public int Choose(int process, int run) => store switch
     {
-        Coordinator or Secure => process % Members,
+        Coordinator or Unrecorded or Secure => process % Members,
         Etcd or ZooKeeper => (process + run) % Members,
         _ => 0,
     };
 
     public async Task StartAsync(string coordinator, CancellationToken cancellation)
     {
-        if (store is Coordinator or Follower or Etcd)
+        if (store is Coordinator or Unrecorded or Follower or Etcd)
         {
-            _cluster = LaunchedCluster.Launch(store, store == Etcd ? EtcdProgram.Locate(Etcd) : coordinator, Members, cancellation);
+            string[] flags = store == Unrecorded ? ["--timeline-bytes=0"] : [];
+            _cluster = LaunchedCluster.Launch(store, store == Etcd ? EtcdProgram.Locate(Etcd) : coordinator, Members, cancellation, flags);
             _metrics = [.. _cluster.Endpoints.Select(static endpoint => $"{endpoint}")];
             _address = store == Follower ? await FindFollowerAsync(cancellation) : string.Join(',', _cluster.Endpoints);
             return;

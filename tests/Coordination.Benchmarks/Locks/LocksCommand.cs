@@ -11,7 +11,7 @@ internal static class LocksCommand
     private static readonly string[] Stores =
     [
         LockServers.Coordinator, LockServers.Redlock, LockServers.Follower, LockServers.Secure, LockServers.Etcd, LockServers.ZooKeeper,
-        LockServers.Postgres,
+        LockServers.Postgres, LockServers.Unrecorded,
     ];
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)

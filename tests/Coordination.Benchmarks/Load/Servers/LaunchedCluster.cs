@@ -21,7 +21,8 @@ internal sealed class LaunchedCluster : IServerSession
     private readonly string _directory;
     private readonly List<ServerNode> _nodes = [];
 
-    public LaunchedCluster(string name, string program, int nodes, string dataDirectory, ServerSecurity? security = null)
+    public LaunchedCluster(
+        string name, string program, int nodes, string dataDirectory, ServerSecurity? security = null, params string[] flags)
     {
         security ??= ServerSecurity.None;
         Access = new ClientAccess(security);
@@ -50,6 +51,7 @@ internal sealed class LaunchedCluster : IServerSession
                 "--initial-cluster-state", "new",
                 .. Quota,
                 .. security.Flags,
+                .. flags,
             ]));
         }
 
@@ -69,9 +71,9 @@ internal sealed class LaunchedCluster : IServerSession
     public TimeSpan StartDuration { get; private set; }
 
     /// <summary>Starts a cluster without TLS, with its data in the system's temporary folder.</summary>
-    public static LaunchedCluster Launch(string name, string program, int nodes, CancellationToken cancellation)
+    public static LaunchedCluster Launch(string name, string program, int nodes, CancellationToken cancellation, params string[] flags)
     {
-        var cluster = new LaunchedCluster(name, program, nodes, Path.GetTempPath());
+        var cluster = new LaunchedCluster(name, program, nodes, Path.GetTempPath(), security: null, flags);
         try
         {
             cluster.Start(cancellation);
