@@ -1,10 +1,10 @@
-import { hostname } from "node:os";
 import { segment } from "./connection/http.js";
 import { type ClientOptions, Context } from "./context.js";
 import { CoordinationError, LockBusyError } from "./errors.js";
 import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
 import { Caller } from "./recipes/caller.js";
 import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
+import { findHolder, type LockHolder, nameCandidate } from "./recipes/holder.js";
 import { Holds } from "./recipes/holds.js";
 import type { Lock } from "./recipes/lock.js";
 import { type InstanceOptions, Registration } from "./recipes/registration.js";
@@ -53,13 +53,18 @@ export class Client implements AsyncDisposable {
     return this.#acquire(name, undefined, options.waitMs ?? 0, options, new Caller(Client.prototype.tryLock));
   }
 
+  /** Returns the holder of a lock, or null. The lock can have another holder when the call returns. */
+  async holder(name: string, options: { signal?: AbortSignal } = {}): Promise<LockHolder | null> {
+    return this.#run(options.signal, (signal) => findHolder(this.#context, name, signal));
+  }
+
   /**
    * Runs work whenever this process leads, and resigns when it has ended. Work that was signalled or has failed starts again with the
    * next leadership. Resolves when the work returns by itself, the signal aborts, or the client closes.
    */
   async runAsLeader(name: string, work: Work<unknown>, options: LeaderOptions = {}): Promise<void> {
     checkWork(work);
-    const { registration, value = registration?.id ?? `${hostname()}-${process.pid}` } = options;
+    const { registration, value = registration?.id ?? nameCandidate() } = options;
     const campaign = (signal: AbortSignal) => this.campaign(name, value, { ...options, signal });
     const signals = [options.signal, this.#context.closing.signal, registration?.closing];
     if (!signals.some((signal) => signal?.aborted)) {

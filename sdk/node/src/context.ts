@@ -6,7 +6,7 @@ import { Watcher } from "./connection/watcher.js";
 import { CoordinationError, type Warn } from "./errors.js";
 import { LeasePool } from "./session/pool.js";
 import { Session } from "./session/session.js";
-import { createController } from "./signals.js";
+import { createController, Semaphore } from "./signals.js";
 import { checkMs } from "./time.js";
 
 export const TTL_MS_MAX = 30 * 24 * 3600 * 1000;
@@ -35,6 +35,8 @@ export class Context {
   /** Warns before the process can end. `process.emitWarning` needs another tick. */
   readonly warnNow: (message: string) => void;
   readonly closing = createController();
+  /** Holders describe themselves one at a time, so that a burst of locks delays no other call. */
+  readonly descriptions = new Semaphore(1);
   #keepAlive: NodeJS.Timeout | undefined;
   #retained = 0;
 

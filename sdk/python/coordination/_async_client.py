@@ -9,6 +9,7 @@ from ._errors import CancelledError, LockBusyError
 from ._lock import AsyncLock, acquire_async
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
+from ._recipes.holder import LockHolder, find_holder
 from ._recipes.leader import Holder, find_leader, next_leader
 from ._recipes.position import Position
 from ._registration import AsyncRegistration
@@ -22,10 +23,10 @@ class AsyncClient(BaseClient):
 
     async def with_lock(
         self, name: str, work: Callable[[AsyncLock], Awaitable[T]], *, ttl: float | None = None, lock_delay: float = 0,
-        wait: float = math.inf,
+        wait: float = math.inf, max_hold: float | None = None,
     ) -> T:
         """Runs work under a lock. A loss cancels the work, and raises a LockLostError. Closing the client lets it finish."""
-        async with self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay) as lock:
+        async with self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay, max_hold=max_hold) as lock:
             if not lock:
                 raise LockBusyError(f"{name} is still held after {wait} s")
             lock._check_can_start()
@@ -34,13 +35,19 @@ class AsyncClient(BaseClient):
                 lock._check_held()
             return task.result()
 
-    def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock]:
+    def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0, max_hold: float | None = None) -> Pending[AsyncLock]:
         """See `Client.lock`. Use it with `async with` or `await`."""
-        return Pending(self._hold(self._lock(name, ttl, lock_delay)))
+        return Pending(self._hold(self._lock(name, ttl, lock_delay, max_hold=max_hold)))
 
-    def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock | None]:
+    def try_lock(
+        self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0, max_hold: float | None = None,
+    ) -> Pending[AsyncLock | None]:
         """See `Client.try_lock`. The body of `async with` also runs if the result is None."""
-        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait)))
+        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait, max_hold)))
+
+    async def holder(self, name: str) -> LockHolder | None:
+        """See `Client.holder`."""
+        return await self._core.call(lambda context: find_holder(context, name)).wait_async()
 
     async def run_as_leader(
         self, name: str, work: Callable[[AsyncLock], Awaitable[object]], *, value: str | None = None, ttl: float | None = None,

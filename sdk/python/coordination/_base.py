@@ -69,8 +69,10 @@ class BaseClient:
             created.loop.close()
         return core
 
-    def _lock(self, name: str, ttl: float | None, lock_delay: float, wait: float = math.inf) -> Call[Position | None]:
-        return self._core.hold(Acquisition(self._core.context, name, None, ttl, wait, lock_delay).run)
+    def _lock(
+        self, name: str, ttl: float | None, lock_delay: float, wait: float = math.inf, max_hold: float | None = None,
+    ) -> Call[Position | None]:
+        return self._core.hold(Acquisition(self._core.context, name, None, ttl, wait, lock_delay, max_hold=max_hold).run)
 
     def _campaign(self, name: str, value: str, ttl: float | None, priority: int) -> Call[Position | None]:
         return self._core.hold(Acquisition(self._core.context, name, value or "", ttl, priority=priority).run)

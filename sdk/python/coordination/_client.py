@@ -12,6 +12,7 @@ from ._greenlets import is_in_hub
 from ._lock import Lock, acquire_async
 from ._pending import Pending, mark_async
 from ._recipes.discovery import Instance, Service, read_service
+from ._recipes.holder import LockHolder, find_holder
 from ._recipes.leader import Holder, find_leader, next_leader
 from ._recipes.position import Position
 from ._registration import Registration
@@ -24,10 +25,10 @@ class Client(BaseClient):
 
     def with_lock(
         self, name: str, work: Callable[[Lock], T], *, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
-        wait: float = math.inf,
+        wait: float = math.inf, max_hold: float | None = None,
     ) -> T:
         """Runs work under a lock, and releases it when the work has ended. Raises a LockLostError if it was lost before that."""
-        if not (lock := self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay, cancel=cancel)):
+        if not (lock := self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay, max_hold=max_hold, cancel=cancel)):
             raise LockBusyError(f"{name} is still held after {wait} s")
         with lock, _stopping(lock, cancel):
             lock._check_can_start()
@@ -35,12 +36,16 @@ class Client(BaseClient):
             lock._check_held()
             return result
 
-    def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None) -> Lock:
+    def lock(
+        self, name: str, *, ttl: float | None = None, lock_delay: float = 0, max_hold: float | None = None,
+        cancel: Cancellation | None = None,
+    ) -> Lock:
         """Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl.
 
         :param lock_delay: The time for which the lock stays unavailable if this holder is lost without releasing it.
+        :param max_hold: The time after which `is_lost` is true. The lock stays held until its release. `math.inf` means to keep it.
         """
-        return self._wrap(self._lock(name, ttl, lock_delay).wait(cancel))
+        return self._wrap(self._lock(name, ttl, lock_delay, max_hold=max_hold).wait(cancel))
 
     @mark_async
     def lock_async(self, name: str, *, ttl: float | None = None) -> Pending[Lock]:
@@ -49,10 +54,15 @@ class Client(BaseClient):
 
     def try_lock(
         self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
+        max_hold: float | None = None,
     ) -> Lock | None:
         """Acquires the lock if it becomes available in time. Returns None if another process still holds it."""
-        position = self._lock(name, ttl, lock_delay, wait).wait(cancel)
+        position = self._lock(name, ttl, lock_delay, wait, max_hold).wait(cancel)
         return self._wrap(position) if position else None
+
+    def holder(self, name: str, *, cancel: Cancellation | None = None) -> LockHolder | None:
+        """Returns the holder of a lock, or None. The lock can have another holder when the call returns."""
+        return self._core.call(lambda context: find_holder(context, name)).wait(cancel)
 
     def run_as_leader(
         self, name: str, work: Callable[[Lock], object], *, value: str | None = None, ttl: float | None = None, priority: int = 0,
@@ -63,7 +73,7 @@ class Client(BaseClient):
         Work that was signalled or has failed starts again with the next leadership. The call returns when the work returns by itself, at
         the cancellation, or when the client closes.
 
-        :param value: What others see of the leader. The default is the id of the instance, or the host and process.
+        :param value: What others see of the leader. The default is the id of the instance, or a unique name.
         :param registration: An instance that announces each leadership. It is a candidate only while it is registered and not draining.
         """
         with suppress(CancelledError):

@@ -89,6 +89,8 @@ class BaseLock:
             log.warning("A job of %s has failed after the wait for it had ended.", self.key, exc_info=error)
 
     def _check_held(self) -> None:
+        if self._position.overdue:
+            raise LockLostError(self._position.overdue)
         if self._position.loss or not (self.remaining or self._position.leaving):
             raise LockLostError(self._position.loss or f"this process no longer holds {self.key}")
 

@@ -1,4 +1,3 @@
-import { hostname } from "node:os";
 import { segment } from "../connection/http.js";
 import { put } from "../connection/store.js";
 import { type Context, TTL_MS_MAX } from "../context.js";
@@ -7,14 +6,13 @@ import { toError } from "../session/messages.js";
 import { timedOut, withAny } from "../signals.js";
 import { backoffMs, checkMs, now, pause } from "../time.js";
 import { awaitDelay, writeMarker } from "./delay.js";
+import { describeProcess } from "./holder.js";
 import { Position } from "./position.js";
 import { followSuccession, publishPriority } from "./succession.js";
 
 /** The limits of the HTTP API. A member ends the whole session for an operation that is too large. */
 const NAME_LENGTH_MAX = 255;
 const VALUE_BYTES_MAX = 4096;
-
-const host = hostname();
 
 export interface AcquireOptions {
   /** Cancels the wait and leaves the queue. In `withLock` and `runAsLeader`, it also signals the running work. */
@@ -26,6 +24,8 @@ export interface AcquireOptions {
 export interface LockOptions extends AcquireOptions {
   /** The time for which the lock stays unavailable if this holder is lost without releasing it. The default is 0. */
   lockDelayMs?: number;
+  /** The time after which the work is signalled. The lock stays held until it ends. `Infinity` means that the lock is to be kept. */
+  maxHoldMs?: number;
 }
 
 export interface CampaignOptions extends AcquireOptions {
@@ -35,6 +35,7 @@ export interface CampaignOptions extends AcquireOptions {
 
 /** One wait for a lock or, with a proposal, for a leadership. It starts again at the end of the queue when it loses its position. */
 export class Acquisition {
+  readonly maxHoldMs: number | undefined;
   readonly #name: string;
   readonly #grant: string;
   readonly #ttlMs: number;
@@ -55,6 +56,7 @@ export class Acquisition {
     this.#grant = `${isLock ? "lock" : "campaign"} ${name}`;
     this.#ttlMs = checkMs("ttlMs", options.ttlMs ?? context.ttlMs, 1000, TTL_MS_MAX);
     this.#delayMs = checkMs("lockDelayMs", options.lockDelayMs ?? 0, 0, TTL_MS_MAX);
+    this.maxHoldMs = options.maxHoldMs === undefined ? undefined : checkMs("maxHoldMs", options.maxHoldMs, 1);
     this.#deadline = now() + checkMs("waitMs", waitMs, -Infinity);
     this.#priority = Number(options.priority ?? 0);
     if ((this.#priority | 0) !== this.#priority) {
@@ -185,9 +187,4 @@ function checkLengths(name: string, value: string): void {
   if (Buffer.byteLength(value) > VALUE_BYTES_MAX) {
     throw new RefusedError(400, `value: is longer than ${VALUE_BYTES_MAX} bytes`);
   }
-}
-
-/** The description that `coordctl locks` and the console show. */
-function describeProcess(): string {
-  return JSON.stringify({ host, process: process.title.slice(0, 256), pid: process.pid, since: new Date().toISOString() });
 }

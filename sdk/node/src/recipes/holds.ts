@@ -5,6 +5,7 @@ import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
 import type { Caller } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
+import { superviseHold } from "./holder.js";
 import { Lock } from "./lock.js";
 
 /** `close` waits this long for a lock without a scope. Its holder may never call `release`. */
@@ -38,6 +39,10 @@ export class Holds {
         this.#changed.notify();
       });
       lock.caller = caller;
+      if (acquisition.proposal === undefined) {
+        superviseHold(lock, acquisition.maxHoldMs);
+      }
+
       if (this.#locks.add(lock).size === 1) {
         setExitHandler(this.#onExit, true);
       }

@@ -26,6 +26,9 @@ export class Lock implements AsyncDisposable {
   /** @internal */
   loss: LockLostError | undefined;
 
+  /** @internal Set when it has exceeded its maximum hold time. */
+  overdue: LockLostError | undefined;
+
   /** @internal Steps that precede the release. They never reject. */
   readonly beforeRelease: (() => Promise<unknown>)[] = [];
 

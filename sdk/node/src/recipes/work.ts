@@ -16,7 +16,7 @@ const STOP_MARGIN_MS = 1000;
 export type Work<T> = (lock: Lock) => T | PromiseLike<T>;
 
 export interface LeaderOptions extends CampaignOptions {
-  /** What others see of the leader, and the name for a handover. The default is the id of the instance, or the host and process. */
+  /** What others see of the leader, and the name for a handover. The default is the id of the instance, or a unique name. */
   value?: string;
   /** An instance that announces each leadership. It is a candidate only while it is registered and not draining. */
   registration?: Registration;
@@ -32,13 +32,14 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
 
     const result = await finish(lock, work);
     await lock.release();
-    if (lock.loss) {
-      throw lock.loss;
+    if (lock.loss ?? lock.overdue) {
+      throw lock.loss ?? lock.overdue;
     }
 
     return result;
   } catch (error) {
-    throw lock.loss && isCausedBy(lock.signal, error) ? lock.loss : error;
+    const loss = lock.loss ?? lock.overdue;
+    throw loss && isCausedBy(lock.signal, error) ? loss : error;
   } finally {
     unsubscribe();
     await lock.release();

@@ -1,10 +1,5 @@
 import asyncio
-import json
 import math
-import os
-import socket
-import sys
-from datetime import datetime, timezone
 
 from .._connection.http import segment
 from .._connection.store import put
@@ -14,6 +9,7 @@ from .._tasks import spawn
 from .._time import TTL_MAX, backoff, check_seconds, now
 from .context import Context
 from .delay import await_delay, write_marker
+from .holder import describe_process, supervise_hold
 from .position import Position
 from .succession import Succession
 
@@ -27,7 +23,7 @@ class Acquisition:
 
     def __init__(
         self, context: Context, name: str, proposal: str | None, ttl: float | None, wait: float = math.inf, lock_delay: float = 0,
-        priority: int = 0,
+        priority: int = 0, max_hold: float | None = None,
     ) -> None:
         self._is_lock = self._names_marker = proposal is None
         prefix, verb = ("locks/", "lock") if self._is_lock else ("elections/", "campaign")
@@ -46,6 +42,7 @@ class Acquisition:
         self._proposal, self._priority = proposal, priority
         self._ttl = context.settings.ttl if ttl is None else check_seconds("ttl", ttl, 1, TTL_MAX)
         self._delay = check_seconds("lock_delay", lock_delay, 0, TTL_MAX)
+        self._max_hold = None if max_hold is None else check_seconds("max_hold", max_hold, 0.001)
         self._deadline = now() + check_seconds("wait", wait, -math.inf)
         self._has_waited = False
 
@@ -59,6 +56,8 @@ class Acquisition:
                 is_held = await self._wait(position)
                 if position.remaining():
                     if is_held:
+                        if self._is_lock and (acquire := position.ticket.acquire):
+                            supervise_hold(position, acquire["value"], self._max_hold)
                         return position
                     await position.leave()
                     return None
@@ -81,7 +80,7 @@ class Acquisition:
             failures += 1
 
     async def _create_position(self) -> Position:
-        queue, value = f"{self._name}/", _describe_process() if self._proposal is None else self._proposal
+        queue, value = f"{self._name}/", describe_process() if self._proposal is None else self._proposal
         marker = f"{self._name}.delay" if self._names_marker else ""
         leases = self._context.leases
         lease = (leases.take_spare(self._ttl, queue) if self._is_lock else None) or await leases.grant(self._ttl)
@@ -100,7 +99,7 @@ class Acquisition:
         if not await changed.until(lambda: ticket.stage != "entering", settings.request_timeout + settings.attempt_timeout):
             raise session.describe_outage(ticket)
         if not self._is_lock and not ticket.end:
-            description = put(f"{self._name}.holders/{position.lease.id:x}", _describe_process(), position.lease.id)
+            description = put(f"{self._name}.holders/{position.lease.id:x}", describe_process(), position.lease.id)
             spawn(self._context.store.commit([], description))
             spawn(changed.race(Succession(position, self._name).follow(), position.has_ended))
         self._has_waited |= ticket.stage == "waiting"
@@ -126,9 +125,3 @@ class Acquisition:
 
         # The lease has ended, or a restore has brought back its key.
         return position is not None and has_status(error, 404, 409)
-
-
-def _describe_process() -> str:
-    """Returns the description that `coordctl locks` and the console show."""
-    since = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-    return json.dumps({"host": socket.gethostname(), "process": os.path.basename(sys.argv[0]), "pid": os.getpid(), "since": since})

@@ -1,13 +1,12 @@
 import asyncio
-import os
-import socket
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from .._connection.http import Request, segment
 from .._errors import CancelledError, CoordinationError, has_status, log
 from .._tasks import spawn
 from .acquisition import Acquisition
 from .context import Context
+from .holder import name_candidate
 from .position import Position
 from .registration import KeptInstance
 
@@ -53,6 +52,7 @@ class Candidacy:
     priority: int
     instance: KeptInstance | None
     is_work_done: bool = False
+    _name: str = field(default_factory=name_candidate)
     _last: Position | None = None
     _has_failed: bool = False
 
@@ -97,7 +97,7 @@ class Candidacy:
                 has_warned = self._has_failed = True
 
     async def _campaign(self) -> Position | None:
-        default = self.instance.id if self.instance else f"{socket.gethostname()}-{os.getpid()}"
+        default = self.instance.id if self.instance else self._name
         acquisition = Acquisition(self.context, self.name, default if self.value is None else self.value, self.ttl, priority=self.priority)
         if not self.instance:
             return await acquisition.run()

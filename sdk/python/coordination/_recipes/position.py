@@ -39,6 +39,10 @@ class Position:
         self.changed = Condition()
         #: The reason why it may no longer be in the queue.
         self.loss: str | None = None
+        #: Says that it has exceeded its maximum hold time.
+        self.overdue: str | None = None
+        #: They end with the hold.
+        self.timers: list[asyncio.TimerHandle] = []
         self.lost = Cancellation()
         #: Cancelled when the work must stop.
         self.stopped = Cancellation()
@@ -125,6 +129,8 @@ class Position:
 
     async def _leave(self) -> None:
         context, ticket, is_in_time = self.context, self.ticket, True
+        for timer in self.timers:
+            timer.cancel()
         for step in self.before_release:
             await step
         if self.marker:

@@ -293,6 +293,23 @@ await {
     await lock.release();
     connection.end();
   },
+  async holder() {
+    // A lock with a longer name is no waiter.
+    const [inner, stop] = [await client.lock(`${name}/a`), new AbortController()];
+    equal(await other.holder(name), null);
+    await rejects(client.withLock(name, async (lock) => {
+      const waiter = other.lock(name, { signal: stop.signal }).catch(() => {});
+      await stopped(lock);
+      let holder;
+      while (!(holder = await other.holder(name)).acquiredAt || holder.waiters === 0);
+      deepEqual([holder.fencingToken, holder.pid, holder.waiters], [lock.fencingToken, process.pid, 1]);
+      ok(lock.remainingMs > 0 && holder.acquiredAt <= new Date());
+      stop.abort();
+      await waiter;
+    }, { maxHoldMs: 300 }), /exceeded its maxHoldMs/);
+    await inner.release();
+    equal(await client.withLock(name, () => 7, { maxHoldMs: 600_000 }), 7);
+  },
   async loss() {
     await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);
     const leaveChild = (lock) => {

@@ -2,6 +2,7 @@
 
 import asyncio
 import gc
+import os
 import threading
 from unittest import mock
 
@@ -14,6 +15,24 @@ def case_loss():
     raises(LockLostError, "was removed", client.with_lock, name, lambda lock: remove(lock).wait_lost())
     raises(ZeroDivisionError, "zero", client.with_lock, name, lambda _: 1 / 0)
     assert client.with_lock(name, lambda _: 7) == 7
+
+
+def case_holder():
+    def work(lock):
+        (waiter := threading.Thread(target=lambda: other.lock(name).release())).start()
+        lock.wait_lost()
+        while not ((holder := other.holder(name)).acquired_at and holder.waiters):
+            pass
+        assert (holder.fencing_token, holder.pid, holder.waiters) == (lock.fencing_token, os.getpid(), 1) and lock.remaining > 0
+        waiters.append(waiter)
+
+    # A lock with a longer name is no waiter.
+    waiters = []
+    with client.lock(f"{name}/a"):
+        assert other.holder(name) is None
+        raises(LockLostError, "exceeded its max_hold", client.with_lock, name, work, max_hold=0.3)
+    waiters.pop().join()
+    assert client.with_lock(name, lambda _: 7, max_hold=600) == 7
 
 
 def case_leader():
