@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Executor, Future
 from contextvars import ContextVar, copy_context
+from types import ModuleType
 from typing import Any
 
 from ._jobs import Job, Jobs
@@ -53,6 +54,11 @@ def _wrap(owner: object, name: str, follow: Callable[..., object]) -> None:
         wrapper = functools.update_wrapper(functools.partial(follow, original), original)
         setattr(wrapper, "_follows_threads", True)
         setattr(owner, name, wrapper)
+
+        # Other modules can have imported it by name.
+        for module in sys.modules.copy().values() if isinstance(owner, ModuleType) else ():
+            if type(module) is ModuleType and vars(module).get(name) is original:
+                setattr(module, name, wrapper)
 
 
 def _run_in_executor(run: Callable[..., Any], executor: Executor | None, func: Callable[..., object], *args: object) -> object:

@@ -7,7 +7,7 @@ import subprocess
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from multiprocessing.pool import AsyncResult
+from multiprocessing.pool import AsyncResult, IMapIterator
 from multiprocessing.process import BaseProcess
 from typing import Any, Literal, Union
 
@@ -88,19 +88,31 @@ def _describe(handle: Any) -> Job:
     if isinstance(handle, concurrent.futures.Future):
         # `run_coroutine_threadsafe` creates its task later.
         return Job("a pool job", lambda: any(map(_is_pending, _find_parts(handle))))
-    if inspect.isgenerator(handle) and handle.gi_frame and handle.gi_code.co_name == "result_iterator":
-        # `Executor.map` has submitted all its jobs.
-        futures = list(handle.gi_frame.f_locals["fs"])
-        return Job("the jobs of a map", lambda: any(map(_is_pending, futures)))
-    if hasattr(handle, "dead"):
-        return Job("a greenlet", lambda: not handle.dead)
-    if isinstance(handle, AsyncResult):
-        # A result never becomes ready after `terminate`, which ends the processes of a pool, but not its threads.
-        pool: Any = getattr(handle, "_pool", None)
-        return Job("a pool job", lambda: not handle.ready() and any(map(_is_working, (pool._result_handler, *pool._pool))))
+    if (futures := _find_mapped(handle)) is not None:
+        return Job("the jobs of a map", lambda: any(map(_is_pending, futures or ())))
+    if isinstance(handle, AsyncResult | IMapIterator):
+        return Job("a pool job", _follow_result(handle))
+    if hasattr(handle, "greenlets"):
+        return Job("a group of greenlets", lambda: len(handle))
+    if hasattr(handle, "ready"):
+        return Job("a greenlet", lambda: not handle.ready())
     if isinstance(handle, BaseProcess | asyncio.subprocess.Process) or hasattr(handle, "poll"):
         return Job(f"the process {handle.pid}", ProcessTree(handle).is_running)
     raise TypeError("track needs a coroutine, task, future, thread, greenlet, process, or the result of a pool")
+
+
+def _find_mapped(results: object) -> list[object] | None:
+    """Returns the futures of an `Executor.map`, which has submitted them all. A pool of processes wraps its generator in another."""
+    if not (inspect.isgenerator(results) and results.gi_frame and results.gi_frame.f_globals["__name__"].startswith("concurrent.futures")):
+        return None
+    variables = results.gi_frame.f_locals
+    return list(variables["fs"]) if "fs" in variables else _find_mapped(variables.get("iterable"))
+
+
+def _follow_result(result: Any) -> Callable[[], object]:
+    """A pool caches a result until its jobs have ended. It stays there after `terminate`, which ends processes, but not threads."""
+    pool: Any = getattr(result, "_pool", None)
+    return lambda: pool and result._job in pool._cache and any(map(_is_working, (pool._result_handler, *pool._pool)))
 
 
 def _is_working(worker: object) -> bool:

@@ -2,7 +2,7 @@
 import { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { readdirSync, readFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 
 const CHECK_MS = 20;
@@ -34,13 +34,18 @@ export function watchChildren(): () => boolean {
   return () => [...running].some(([child, index]) => index >= first && !hasEnded(child));
 }
 
-/** Runs a function, and returns the processes that it has killed. Each ends together with its descendants. */
+/**
+ * Runs a function, and returns a wait for each process that it may have killed, with its descendants.
+ * Libraries such as execa kill a few microtasks later, so the others end after one turn of the event loop.
+ */
 export function findKilled(kill: () => void): { name: string; ended: Promise<void> }[] {
   const alive = [...running.keys()].filter((child) => child instanceof ChildProcess).filter((child) => child.pid && !child.killed);
   const trees = alive.map((child) => ({ child, descendants: findDescendants(child.pid!) }));
   kill();
-  const killed = trees.filter(({ child }) => child.killed);
-  return killed.map(({ child, descendants }) => ({ name: describeChild(child), ended: endTree(child, descendants) }));
+  return trees.map(({ child, descendants }) => ({
+    name: describeChild(child),
+    ended: setImmediate().then(() => (child.killed ? endTree(child, descendants) : undefined)),
+  }));
 }
 
 export function describeChild(child: Child): string {

@@ -8,7 +8,7 @@ import asyncio
 import os
 import sys
 
-import gevent
+import gevent.pool
 from coordination import Client
 
 with Client(sys.argv[1]) as client, Client(sys.argv[1]) as other:
@@ -17,6 +17,9 @@ with Client(sys.argv[1]) as client, Client(sys.argv[1]) as other:
         assert other.try_lock("gevent") is None and asyncio._get_running_loop() is None
     with client.lock("gevent") as lock:
         attempt = lock.track(gevent.spawn(other.try_lock, "gevent", wait=0.2))
+    assert attempt.successful() and attempt.value is None
+    with client.lock("gevent") as lock:
+        attempt = lock.track(gevent.pool.Pool(2)).spawn(other.try_lock, "gevent", wait=0.2)
     assert attempt.successful() and attempt.value is None
     client.lock("gevent", ttl=3)
     if os.fork():

@@ -140,12 +140,14 @@ await {
   async children() {
     const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
     const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
+    const killLater = (lock, child) => once(lock.signal, "abort").then(() => child.kill());
     const unscoped = async (own) => {
       const lock = await own.lock(name);
       await stubborn(lock).finally(() => lock.release());
     };
     for (const start of [
       (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
+      (own) => own.withLock(name, (lock) => killLater(lock, spawn(script('trap "" TERM;'), { shell: true }))),
       (own) => own.withLock(name, (lock) => Promise.race([lock.track(promisify(exec)(script())), stopped(lock)])),
     ]) {
       const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: (warning) => warnings.push(warning.message) });

@@ -10,7 +10,7 @@ import signal
 import subprocess
 import sys
 import threading
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from contextlib import suppress
 from multiprocessing.pool import ThreadPool
 from unittest import mock
@@ -54,10 +54,11 @@ def case_tracked():
 
     (reader, writer), tracking, seen = os.pipe(), queue.Queue(), []
     ends = {leave: False, lambda: client.with_lock(name, work): False, fail: True, release: True}
-    with ThreadPoolExecutor() as pool, ThreadPool(1) as older:
+    with ThreadPoolExecutor() as pool, ThreadPool(1) as older, ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as workers:
         for start in (
             lambda: started(multiprocessing.get_context("fork").Process(target=pay)), lambda: pool.submit(pay),
-            lambda: pool.map(lambda _: pay(), [1]),
+            lambda: pool.map(lambda _: pay(), [1]), lambda: older.imap(lambda _: pay(), [1]),
+            lambda: workers.map(os.read, [reader], [1]),
             lambda: started(threading.Thread(target=pay, daemon=True)), lambda: older.apply_async(pay),
             lambda: subprocess.Popen(["head", "-c1"], stdin=reader, stdout=subprocess.DEVNULL),
         ):

@@ -3,9 +3,11 @@
 import asyncio
 import multiprocessing
 import os
+import sys
 import threading
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from contextlib import suppress
+from types import ModuleType
 
 from coordination import AsyncClient
 
@@ -14,6 +16,10 @@ from .common import client, endpoints, is_held, name, other
 
 async def case_threads():
     import anyio
+    from anyio import to_thread
+
+    sys.modules["importer"] = importer = ModuleType("importer")
+    importer.run_sync = to_thread.run_sync
 
     loop, attempts = asyncio.get_running_loop(), []
 
@@ -42,6 +48,7 @@ async def case_threads():
             lambda started: own.with_lock(name, lambda _: asyncio.to_thread(pay, started)),
             lambda started: own.with_lock(name, lambda _: asyncio.shield(asyncio.to_thread(pay, started))),
             lambda started: own.with_lock(name, lambda _: anyio.to_thread.run_sync(pay, started)),
+            lambda started: own.with_lock(name, lambda _: importer.run_sync(pay, started)),
             lambda started: use(own.lock, ThreadPoolExecutor(), started),
             lambda started: use(client.lock_async, None, started),
         ):
