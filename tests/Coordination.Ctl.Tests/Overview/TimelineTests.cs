@@ -44,15 +44,22 @@ public sealed class TimelineTests
 
     private static async Task InjectFaultsAsync(CoordinationClient client)
     {
-        await (await client.Locks.AcquireAsync("a", cancellationToken: Cancelled)).DisposeAsync();
-        await using var removed = await new DistributedMutex(client.Root, "locks/a").AcquireAsync(Cancelled);
-        var lease = await client.Leases.GrantAsync(TimeSpan.FromSeconds(3), cancellationToken: Cancelled);
-        var frozen = Operation.Put($"locks/a/{lease.Id}", "frozen", new PutOptions { Lease = lease.Id });
-        await client.KeyValues.When().Then(Operation.Delete(removed.Key), frozen).CommitAsync(Cancelled);
+        var timeToLive = TimeSpan.FromMinutes(10);
+        var mutex = new DistributedMutex(client.Root, "locks/a", new LockOptions { TimeToLive = timeToLive });
+        await (await mutex.AcquireAsync(Cancelled)).DisposeAsync();
+        await using var removed = await mutex.AcquireAsync(Cancelled);
+        await client.KeyValues.DeleteAsync(removed.Key, cancellationToken: Cancelled);
+        await Eventually.Succeeds(
+            async () =>
+            {
+                var lease = (await client.Leases.GrantAsync(TimeSpan.FromSeconds(3), cancellationToken: Cancelled)).Id;
+                await client.KeyValues.PutAsync($"locks/a/{lease}", "frozen", new PutOptions { Lease = lease }, Cancelled);
+            },
+            WaitOptions.Despite<LeaseNotFoundException>());
 
         var runs = 0;
         using var service = new LeaderService(
-            new Election(client.Root, "elections/report"), "web",
+            new Election(client.Root, "elections/report", new ElectionOptions { TimeToLive = timeToLive }), "web",
             (_, _) => ++runs <= 3 ? throw new IOException("No space left.") : Task.CompletedTask, NullLogger<LeaderService>.Instance,
             new LeaderServiceOptions { RetryDelay = TimeSpan.Zero });
         await service.StartAsync(Cancelled);
