@@ -44,16 +44,14 @@ export function superviseHold(lock: Lock, maxHoldMs: number | undefined): void {
     const write = () => context.store.commit([isCreatedAt(lock.key, lock.fencingToken)], [put(lock.key, value)]);
     context.descriptions.run(async () => lock.remainingMs > 0 && write()).catch(ignore);
   };
-  const check = () => {
-    if (now() < deadline) {
-      stopLimit = after(deadline - now(), check);
-    } else if (lock.remainingMs > 0) {
-      const error = new LockLostError(`${lock.key} has exceeded its maxHoldMs of ${maxHoldMs}; it stays held until its work ends`);
-      lock.overdue = error;
-      lock.stop(error);
-      context.warn(error.message);
+  lock.checkLimit = () => {
+    if (now() >= deadline && !lock.overdue && lock.remainingMs > 0) {
+      lock.overdue = new LockLostError(`${lock.key} has exceeded its maxHoldMs of ${maxHoldMs}; it stays held until its work ends`);
+      lock.stop(lock.overdue);
+      context.warn(lock.overdue.message);
     }
   };
+  const check = () => void (now() < deadline ? (stopLimit = after(deadline - now(), check)) : lock.checkLimit?.());
   let stopLimit = after(maxHoldMs ?? Infinity, check);
   const stopDescription = after(DESCRIBED_AFTER_MS, describe);
   lock.beforeRelease.push(async () => void [stopLimit(), stopDescription()]);

@@ -29,6 +29,9 @@ export class Lock implements AsyncDisposable {
   /** @internal Set when it has exceeded its maximum hold time. */
   overdue: LockLostError | undefined;
 
+  /** @internal Sets `overdue`. No timer does that while the event loop is blocked. */
+  checkLimit: (() => void) | undefined;
+
   /** @internal Steps that precede the release. They never reject. */
   readonly beforeRelease: (() => Promise<unknown>)[] = [];
 
@@ -79,6 +82,7 @@ export class Lock implements AsyncDisposable {
 
   /** Whether the work must stop. Unlike the signal's event, it is also right while the event loop is blocked. */
   get isLost(): boolean {
+    this.checkLimit?.();
     return this.remainingMs === 0 || this.#stopped !== undefined;
   }
 
@@ -118,6 +122,7 @@ export class Lock implements AsyncDisposable {
    */
   release(): Promise<void> {
     this.position.check();
+    this.checkLimit?.();
     this.isScoped = true;
     this.stop(RELEASED);
     return (this.#releasing ??= this.position.context.retaining(this.#release()));

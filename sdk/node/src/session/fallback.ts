@@ -1,7 +1,7 @@
 import { CALLS_MAX, describe, type Http, IDENTIFY, type Request } from "../connection/http.js";
 import { rangeRequest, toEntries } from "../connection/store.js";
-import { hasStatus, RefusedError } from "../errors.js";
-import { createController, Semaphore } from "../signals.js";
+import { hasStatus, RefusedError, UnavailableError } from "../errors.js";
+import { createController, Semaphore, withAny } from "../signals.js";
 import { duration, pause } from "../time.js";
 import { type Acquire, type Carrier, type Event, Kind, type Operation, type Response, toStatus, UNAVAILABLE } from "./messages.js";
 
@@ -13,6 +13,9 @@ const WATCHED_MAX = 32;
 
 /** Most holds end within this time, and so need no long poll. */
 const WATCH_DELAY_MS = 100;
+
+/** A balancer can send each request to another member, so a slow one is repeated this often within the attempt timeout. */
+const ATTEMPTS = 4;
 
 export interface HolderResponse {
   holder?: { fencing_token: string; key: string; value: string };
@@ -105,11 +108,10 @@ export class Fallback implements Carrier {
 
     // These routes ignore the delay marker, so the owner must read it.
     this.#report({ number, kind: Kind.Granted, fencingToken: token, isDelayed: Boolean(acquire.delayMarker) });
-    const poll: Request = { method: "GET", path: `${path}?fencing_token=${token}&wait=${duration(POLL_MS)}`, waitMs: POLL_MS };
+    const request: Request = { method: "GET", path: `${path}?fencing_token=${token}&wait=${duration(POLL_MS)}`, waitMs: POLL_MS };
     await pause(WATCH_DELAY_MS, stop.signal);
     for (;;) {
-      // If waiters have used up the application's budget for long polls, short reads still work.
-      if (!(await unless(check(() => this.#call(poll, this.#watches, stop.signal)).then(() => true), 429))) {
+      if (!(await poll(check(() => this.#call(request, this.#watches, stop.signal)).then(() => true)))) {
         await pause(1000, stop.signal);
         await check();
       }
@@ -118,23 +120,35 @@ export class Fallback implements Carrier {
 
   /** Returns the fencing token, or nothing if a try has failed. */
   async #wait(number: number, path: string, { leaseId, value, isTry }: Acquire, signal: AbortSignal): Promise<bigint | undefined> {
-    for (let waitMs = 0; ; waitMs = POLL_MS) {
+    for (let waitMs = 0; ; ) {
       const body = { lease_id: `${leaseId}`, value, wait: duration(waitMs), keep_position: !isTry };
       const request: Request = { method: "POST", path, body, waitMs };
-      const response = await unless(this.#call<HolderResponse>(request, waitMs ? null : this.#calls, signal), 409);
-      if (response || isTry) {
-        return response && BigInt(response.holder!.fencing_token);
+      const call = unless(this.#call<HolderResponse>(request, waitMs ? null : this.#calls, signal), 409).then((response) => ({ response }));
+      const result: { response: HolderResponse | undefined } | undefined = await (waitMs ? poll(call) : call);
+      if (result?.response || isTry) {
+        return result?.response && BigInt(result.response.holder!.fencing_token);
       }
 
-      this.#report({ number, kind: Kind.Queued });
+      await (result ? this.#report({ number, kind: Kind.Queued }) : pause(1000, signal));
+      waitMs = result ? POLL_MS : 0;
     }
   }
 
   /** A change of the users can outdate one sign-in, so only a second 401 is definite. */
   #call<T>(request: Request, limit: Semaphore | null = this.#calls, signal = this.#closed.signal): Promise<T> {
-    const send = () => this.http.send<T>(this.address, request, signal);
+    const send = () => this.#send<T>(request, signal);
     const run = async () => (await unless(send(), 401)) ?? send();
     return limit ? limit.run(run, signal) : run();
+  }
+
+  /** Acquisitions and long polls have a wait, and never overlap. */
+  #send<T>(request: Request, signal: AbortSignal): Promise<T> {
+    const [ended, { http, address }] = [new AbortController(), this];
+    const attempts = (any: AbortSignal) => Array.from({ length: request.waitMs === undefined ? ATTEMPTS : 1 }, async (_, index) => {
+      await (index ? pause((index * http.attemptTimeoutMs) / ATTEMPTS, any) : undefined);
+      return http.send<T>(address, request, any);
+    });
+    return withAny([signal, ended.signal], (any) => Promise.race(attempts(any)).finally(() => ended.abort()));
   }
 
   #report(event: Event): void {
@@ -161,4 +175,9 @@ export class Fallback implements Carrier {
 
 function unless<T>(call: Promise<T>, status: number): Promise<T | undefined> {
   return call.catch((error: unknown) => (hasStatus(error, status) ? undefined : Promise.reject(error)));
+}
+
+/** Returns nothing if a long poll has failed, or the application's budget for them is used up. A short call then tests the address. */
+function poll<T>(call: Promise<T>): Promise<T | undefined> {
+  return unless(call, 429).catch((error: unknown) => (error instanceof UnavailableError ? undefined : Promise.reject(error)));
 }

@@ -18,6 +18,9 @@ _WATCHED_MAX = 32
 # Most holds end within this time, and so need no long poll.
 _WATCH_DELAY_SECONDS = 0.1
 
+# A balancer can send each request to another member, so a slow one is repeated this often within the attempt timeout.
+_ATTEMPTS = 4
+
 
 class Fallback:
     """Carries the operations of a session as HTTP calls, for members of release 0.3 and for balancers without WebSockets."""
@@ -102,9 +105,10 @@ class Fallback:
         poll = Request("GET", f"{path}?fencing_token={token}&wait={duration(_POLL_SECONDS)}", wait=_POLL_SECONDS)
         await asyncio.sleep(_WATCH_DELAY_SECONDS)
         while number in self._checks:
-            # If waiters have used up the application's budget for long polls, short reads still work.
-            if await _unless(check(poll), 429) is None:
-                await asyncio.sleep(1)
+            try:
+                await check(poll)
+            except (RefusedError, UnavailableError) as error:
+                await _pause_after_poll(error)
                 await check()
 
     async def _wait(self, number: int, path: str, acquire: Acquire) -> int:
@@ -113,17 +117,37 @@ class Fallback:
         while True:
             body = {"lease_id": str(acquire["lease_id"]), "value": acquire["value"], "keep_position": not acquire["is_try"]}
             request = Request("POST", path, {**body, "wait": duration(wait)}, wait)
-            response = await _unless(self._call(request, None if wait else self._calls), 409)
+            try:
+                response = await _unless(self._call(request, None if wait else self._calls, can_overlap=False), 409)
+            except (RefusedError, UnavailableError) as error:
+                if not wait:
+                    raise
+                await _pause_after_poll(error)
+                wait = 0
+                continue
             if response or acquire["is_try"]:
                 return int(response["holder"]["fencing_token"]) if response else 0
             self._report(Event(number, Kind.QUEUED))
             wait = _POLL_SECONDS
 
-    async def _call(self, request: Request, limit: asyncio.Semaphore | None) -> Json:
+    async def _call(self, request: Request, limit: asyncio.Semaphore | None, can_overlap: bool = True) -> Json:
         """A change of the users can outdate one sign-in, so only a second 401 is definite."""
+        attempts = _ATTEMPTS if can_overlap and not request.wait else 1
         async with limit or nullcontext():
-            response = await _unless(self._http.send(self._address, request), 401)
-            return await self._http.send(self._address, request) if response is None else response
+            response = await _unless(self._send(request, attempts), 401)
+            return await self._send(request, attempts) if response is None else response
+
+    async def _send(self, request: Request, attempts: int) -> Json:
+        sent: list[asyncio.Task[Json]] = []
+        try:
+            while not (ended := [one for one in sent if one.done()]):
+                sent.append(spawn(self._http.send(self._address, request)))
+                timeout = self._http.attempt_timeout / attempts if len(sent) < attempts else None
+                await asyncio.wait(sent, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+            return ended[0].result()
+        finally:
+            for one in sent:
+                one.cancel()
 
     def _report(self, event: Event) -> None:
         self._receive(Response([event]))
@@ -136,6 +160,13 @@ class Fallback:
         self._checks.pop(number, None)
         if task := self._tasks.pop(number, None):
             task.cancel()
+
+
+async def _pause_after_poll(error: RefusedError | UnavailableError) -> None:
+    """A long poll can meet a frozen member, or exceed the application's budget for them. A short call then tests the address."""
+    if isinstance(error, RefusedError) and error.status != 429:
+        raise error
+    await asyncio.sleep(1)
 
 
 async def _unless(call: Awaitable[Json], status: int) -> Json | None:

@@ -310,7 +310,24 @@ await {
       await waiter;
     }, { maxHoldMs: 300 }), /exceeded its maxHoldMs/);
     await inner.release();
+
+    // Work that blocks the event loop sees the limit, too.
+    const block = (lock) => {
+      while (!lock.isLost);
+    };
+    await rejects(client.withLock(name, block, { maxHoldMs: 50 }), /exceeded its maxHoldMs/);
     equal(await client.withLock(name, () => 7, { maxHoldMs: 600_000 }), 7);
+  },
+  async balanced() {
+    const balancer = spawn(process.execPath, ["balancer.mjs", endpoints.split(",")[0]]);
+    const own = new Client({ endpoints: `${(await once(balancer.stdout, "data"))[0]}`.trim(), ttlMs: 9000, attemptTimeoutMs: 1500 });
+    const locks = await Promise.all(Array.from({ length: 10 }, (_, index) => own.lock(`${name}-${index}`)));
+    balancer.stdin.write("\n");
+    equal(await other.tryLock(`${name}-0`, { waitMs: 12_000 }), null);
+    deepEqual(locks.filter((lock) => lock.isLost).map((lock) => lock.signal.reason), []);
+    await Promise.all(locks.map((lock) => lock.release()));
+    await own.close();
+    balancer.stdin.end();
   },
   async loss() {
     await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);

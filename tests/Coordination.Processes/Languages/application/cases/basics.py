@@ -3,6 +3,7 @@
 import asyncio
 import gc
 import os
+import subprocess
 import threading
 from unittest import mock
 
@@ -33,6 +34,15 @@ def case_holder():
         raises(LockLostError, "exceeded its max_hold", client.with_lock, name, work, max_hold=0.3)
     waiters.pop().join()
     assert client.with_lock(name, lambda _: 7, max_hold=600) == 7
+
+
+def case_balanced():
+    with subprocess.Popen(["node", "balancer.mjs", endpoints.split(",")[0]], 0, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as balancer:
+        with Client(balancer.stdout.readline().decode().strip(), ttl=9, attempt_timeout=1.5) as own:
+            locks = [own.lock(f"{name}-{index}") for index in range(10)]
+            balancer.stdin.write(b"\n")
+            assert other.try_lock(f"{name}-0", wait=12) is None
+            assert not any(lock.is_lost for lock in locks)
 
 
 def case_leader():
