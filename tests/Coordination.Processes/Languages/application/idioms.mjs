@@ -320,7 +320,7 @@ await {
   },
   async balanced() {
     const balancer = spawn(process.execPath, ["balancer.mjs", endpoints.split(",")[0]]);
-    const own = new Client({ endpoints: `${(await once(balancer.stdout, "data"))[0]}`.trim(), ttlMs: 9000, attemptTimeoutMs: 1500 });
+    const own = new Client({ endpoints: `${(await once(balancer.stdout, "data"))[0]}`.trim(), ttlMs: 9000 });
     const locks = await Promise.all(Array.from({ length: 10 }, (_, index) => own.lock(`${name}-${index}`)));
     balancer.stdin.write("\n");
     equal(await other.tryLock(`${name}-0`, { waitMs: 12_000 }), null);

@@ -38,7 +38,7 @@ def case_holder():
 
 def case_balanced():
     with subprocess.Popen(["node", "balancer.mjs", endpoints.split(",")[0]], 0, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as balancer:
-        with Client(balancer.stdout.readline().decode().strip(), ttl=9, attempt_timeout=1.5) as own:
+        with Client(balancer.stdout.readline().decode().strip(), ttl=9) as own:
             locks = [own.lock(f"{name}-{index}") for index in range(10)]
             balancer.stdin.write(b"\n")
             assert other.try_lock(f"{name}-0", wait=12) is None
