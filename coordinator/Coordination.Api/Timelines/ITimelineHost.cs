@@ -14,7 +14,7 @@ internal interface ITimelineHost
     /// <summary>Returns the application that owns a lease; null for none.</summary>
     string? FindLeaseOwner(long lease);
 
-    /// <summary>Returns whether a user may read a timeline. The user is empty if there is none.</summary>
+    /// <summary>Returns whether a user may read a timeline. An anonymous caller has an empty user name.</summary>
     bool CanRead(string user, string name);
 
     /// <summary>Returns the disk space that is left for the writes of clients.</summary>

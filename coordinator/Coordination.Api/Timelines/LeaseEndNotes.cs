@@ -10,7 +10,7 @@ namespace Coordination.Api.Timelines;
 /// <summary>Writes the reason that a client gives for a revocation into the log, so that all members record it. Thread-safe.</summary>
 internal sealed class LeaseEndNotes(LocalPartition partition, ClusterMembers members)
 {
-    /// <summary>Proposes the note, if there is one. The revocation follows without waiting for it.</summary>
+    /// <summary>Proposes a note with the reason of a revocation. It does not wait for the commit.</summary>
     public void Propose(LeaseRevokeRequest request, Caller caller)
     {
         Ending? ending = request.Reason switch

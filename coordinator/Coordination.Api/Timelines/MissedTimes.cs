@@ -19,7 +19,7 @@ internal sealed class MissedTimes
         _signal.Writer.TryWrite(true);
     }
 
-    /// <summary>Waits until there is a time, and removes it.</summary>
+    /// <summary>Waits for a gap in the records, and returns the earliest missed time.</summary>
     public async Task<long> TakeAsync(CancellationToken cancellationToken)
     {
         while (true)

@@ -11,7 +11,7 @@ internal sealed record TimelineOptions(long Bytes, TimeSpan Retention)
     /// <summary>Gets the number of holders, waiters and instances that are followed at a time.</summary>
     public int OpenKeysMax => (int)(Bytes / 512);
 
-    /// <summary>Gets the size that is appended to the file before it is written anew.</summary>
+    /// <summary>Gets the number of appended bytes after which the file is rewritten.</summary>
     public long AppendedBytesMax => Bytes / 2;
 
     /// <summary>Gets the usable disk space below which the file is not written, so that the store has that space.</summary>

@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace Coordination.Api.Timelines.Keeping;
 
 /// <summary>
-/// Saves a store in the file <c>timeline</c> (docs/disk-format.md). Changes are appended without a sync, and the file is written anew when
-/// it has grown. What a crash or damage takes from its end shows as a gap. Only the keeper's thread uses it.
+/// Saves a store in the file <c>timeline</c> (docs/disk-format.md). Changes are appended without a sync. A file that has grown is
+/// rewritten. Records that a crash or corruption destroys appear as a gap. Only the keeper's thread uses it.
 /// </summary>
 internal sealed class TimelineFile(IFileSystem files, string directory, ulong cluster, TimelineOptions options) : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class TimelineFile(IFileSystem files, string directory, ulong cl
 
     private readonly string _path = Path.Combine(directory, Name);
 
-    /// <summary>Null until the file was written anew, and after a failure.</summary>
+    /// <summary>The open file; null before the first rewrite and after a failed write.</summary>
     private IFile? _file;
     private long _length;
     private long _lengthMax;
@@ -67,7 +67,7 @@ internal sealed class TimelineFile(IFileSystem files, string directory, ulong cl
     }
 
     /// <summary>Saves the changes of a store, and the time until which it has recorded.</summary>
-    /// <exception cref="IOException">The file cannot be written. The next call writes it anew.</exception>
+    /// <exception cref="IOException">The file cannot be written. The next call rewrites the whole file.</exception>
     public void Save(TimelineStore store)
     {
         (var file, _file) = (_file, null);
