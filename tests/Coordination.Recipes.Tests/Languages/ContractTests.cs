@@ -59,7 +59,6 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
     [Theory, MemberData(nameof(Languages))]
     public async Task A_try_gets_a_free_lock_and_writes_no_key_for_a_held_one(Language language)
     {
-        // The holder is not the .NET client, which writes its description later.
         var (worker, holder) = (cluster[language], cluster[Language.Node]);
         var (id, token) = await holder.HoldAsync($"try-{language}");
 
@@ -68,7 +67,11 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
         await holder.DoAsync("release", id);
         var history = Client.Watches.WatchRangeAsync(
             KeyRange.Prefix($"locks/try-{language}/"), new WatchOptions { StartRevision = token + 1 }, Cancelled);
-        var next = (await history.FirstAsync(Cancelled)).Events[0];
+
+        // A holder rewrites its own key with a description after a second.
+        var next = await history
+            .SelectMany(static batch => batch.Events)
+            .FirstAsync(change => change.Kind is WatchEventKind.Delete || change.KeyValue.CreateRevision != token, Cancelled);
         Assert.Equal(WatchEventKind.Delete, next.Kind);
         await worker.DoAsync("release", (await worker.HoldAsync($"try-{language}", "try", "0")).Id);
     }
