@@ -1,6 +1,6 @@
 """A cancellation ends `await to_thread(...)`, but not the thread. Such a thread keeps the locks of the task that has started it.
 
-asyncio has no hook for this, so the module wraps `run_in_executor` of the loops that use a lock, and `run_sync` of AnyIO.
+asyncio has no hook for this, so the module wraps `run_in_executor` of the event loops, and `run_sync` of AnyIO.
 """
 
 import asyncio
@@ -25,13 +25,14 @@ _tracking: ContextVar[tuple[Jobs, ...]] = ContextVar("coordination_tracking", de
 
 
 def follow_threads(jobs: Jobs) -> Jobs:
-    """From now on, the threads that the calling task and its subtasks await can keep the lock. It does nothing outside of a task."""
-    if loop := asyncio._get_running_loop():
-        _wrap(loop, "run_in_executor", _run_in_executor)
-        if "anyio" in sys.modules:
-            # FastAPI and Starlette use AnyIO's threads.
-            _wrap(sys.modules.get("anyio.to_thread") or importlib.import_module("anyio.to_thread"), "run_sync", _run_sync)
-        _entered.set((*(one for one in _entered.get() if one is not jobs and one.state != "released"), jobs)[-_NESTING_MAX:])
+    """From now on, the threads that the caller and its tasks await can keep the lock. The caller can start its event loop later."""
+    for kind in (asyncio.BaseEventLoop, getattr(sys.modules.get("uvloop"), "Loop", None), type(asyncio._get_running_loop())):
+        if hasattr(kind, "run_in_executor"):
+            _wrap(kind, "run_in_executor", _run_in_executor)
+    if "anyio" in sys.modules:
+        # FastAPI and Starlette use AnyIO's threads.
+        _wrap(sys.modules.get("anyio.to_thread") or importlib.import_module("anyio.to_thread"), "run_sync", _run_sync)
+    _entered.set((*(one for one in _entered.get() if one is not jobs and one.state != "released"), jobs)[-_NESTING_MAX:])
     return jobs
 
 
@@ -51,7 +52,8 @@ def leave_threads(jobs: Jobs) -> None:
 
 def _wrap(owner: object, name: str, follow: Callable[..., object]) -> None:
     if not hasattr(original := getattr(owner, name), "_follows_threads"):
-        wrapper = functools.update_wrapper(functools.partial(follow, original), original)
+        wrapper: Any = functools.partial(follow, original)
+        wrapper = functools.update_wrapper(_as_method(wrapper) if isinstance(owner, type) else wrapper, original)
         setattr(wrapper, "_follows_threads", True)
         setattr(owner, name, wrapper)
 
@@ -61,15 +63,21 @@ def _wrap(owner: object, name: str, follow: Callable[..., object]) -> None:
                 setattr(module, name, wrapper)
 
 
-def _run_in_executor(run: Callable[..., Any], executor: Executor | None, func: Callable[..., object], *args: object) -> object:
+def _as_method(call: Callable[..., object]) -> Callable[..., object]:
+    return lambda *args, **options: call(*args, **options)
+
+
+def _run_in_executor(
+    run: Callable[..., Any], loop: asyncio.AbstractEventLoop, executor: Executor | None, func: Callable[..., object], *args: object,
+) -> object:
     if not _is_under_lock():
-        return run(executor, func, *args)
+        return run(loop, executor, func, *args)
     if executor:
         # A pool of processes could not pickle a wrapper.
         job = executor.submit(func, *args)
-        return _add(job, asyncio.wrap_future(job))
+        return _add(job, asyncio.wrap_future(job, loop=loop))
     job = Future()
-    awaited = run(None, _run_once, job, func, args)
+    awaited = run(loop, None, _run_once, job, func, args)
     awaited.add_done_callback(lambda _: job.cancel())
     return _add(job, awaited)
 

@@ -1,7 +1,10 @@
-"""Hides the client's event loop from other greenlets. gevent runs threads as greenlets, but asyncio has one running loop per thread."""
+"""Support for gevent. It runs threads as greenlets, but asyncio has one running loop per thread, so the client hides its own."""
 
 import asyncio
+import gc
+import inspect
 import sys
+from collections.abc import Callable
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -43,3 +46,17 @@ def is_in_hub() -> bool:
     """Returns whether gevent's event loop is the caller. It runs signal handlers, and cannot wait."""
     gevent = sys.modules.get("gevent")
     return gevent is not None and isinstance(gevent.getcurrent(), gevent.hub.Hub)
+
+
+def follow_greenlet(handle: Any) -> Callable[[], bool]:
+    """The `map` of a pool ends with its first failure, so it also counts as running while its other parts do."""
+    def is_part(greenlet: Any) -> bool:
+        """The link to a spawner is weak. If that was collected, it can have been a step of the map."""
+        is_related = getattr(greenlet, "spawn_tree_locals", None) is handle.spawn_tree_locals
+        spawner = getattr(greenlet, "spawning_greenlet", None)
+        return greenlet is handle or (is_related and spawner is not None and (spawner() is None or is_part(spawner())))
+
+    # The only link to the pool is one of its methods, in a private field.
+    methods = filter(inspect.ismethod, (*gc.get_referents(handle), getattr(handle, "_run", None)))
+    pools: list[Any] = [method.__self__ for method in methods if hasattr(method.__self__, "greenlets")]
+    return lambda: not handle.ready() or any(is_part(one) for pool in pools for one in pool.greenlets.copy())

@@ -12,7 +12,8 @@ from multiprocessing.process import BaseProcess
 from typing import Any, Literal, Union
 
 from ._errors import CoordinationError
-from ._processes import ProcessTree, is_alive
+from ._greenlets import follow_greenlet
+from ._processes import ProcessTree, has_broken_pool, is_alive
 
 Trackable = Union[
     "concurrent.futures.Future[Any]", "AsyncResult[Any]", threading.Thread, "subprocess.Popen[Any]", asyncio.subprocess.Process,
@@ -95,7 +96,7 @@ def _describe(handle: Any) -> Job:
     if hasattr(handle, "greenlets"):
         return Job("a group of greenlets", lambda: len(handle))
     if hasattr(handle, "ready"):
-        return Job("a greenlet", lambda: not handle.ready())
+        return Job("a greenlet", follow_greenlet(handle))
     if isinstance(handle, BaseProcess | asyncio.subprocess.Process) or hasattr(handle, "poll"):
         return Job(f"the process {handle.pid}", ProcessTree(handle).is_running)
     raise TypeError("track needs a coroutine, task, future, thread, greenlet, process, or the result of a pool")
@@ -124,6 +125,8 @@ def _is_pending(future: Any) -> bool:
     """A process that is the result counts already before the loop's next turn has tracked it."""
     if not future.done():
         return not (asyncio.isfuture(future) and future.get_loop().is_closed())
+    if isinstance(getattr(future, "_exception", None), concurrent.futures.BrokenExecutor):
+        return has_broken_pool()
     return isinstance(process := getattr(future, "_result", None), asyncio.subprocess.Process) and is_alive(process)
 
 

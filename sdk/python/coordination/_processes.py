@@ -6,6 +6,7 @@ import multiprocessing.connection
 import os
 import signal
 import subprocess
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from multiprocessing.process import BaseProcess
@@ -58,6 +59,12 @@ def is_alive(handle: Any) -> bool:
             return handle.poll() is None
         return handle.returncode is None and not (hasattr(os, "waitid") and has_exited(os.P_PID, handle.pid))
     return False
+
+
+def has_broken_pool() -> bool:
+    """An executor that loses a worker fails all its futures at once. Its other workers get SIGTERM, but can ignore that."""
+    managers: list[Any] = [one for one in threading.enumerate() if type(one).__module__ == "concurrent.futures.process"]
+    return any(len({is_alive(worker) for worker in list(one.processes.values())}) == 2 for one in managers)
 
 
 def has_exited(kind: int, process: int) -> bool:

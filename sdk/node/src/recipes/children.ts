@@ -1,4 +1,5 @@
 // Observes child processes and worker threads. Killing a process does not reach its descendants, such as the command of a shell.
+import { AsyncLocalStorage } from "node:async_hooks";
 import { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { readdirSync, readFileSync } from "node:fs";
@@ -21,6 +22,11 @@ interface Descendant {
 /** The children that run, with the count of earlier starts. */
 const running = new Map<Child, number>();
 let starts: number | undefined;
+
+type OnKill = (child: ChildProcess, end: () => Promise<void>) => void;
+
+/** The receiver for the processes of the current asynchronous function. It costs nothing until its first use. */
+const killReceiver = new AsyncLocalStorage<OnKill>();
 
 /** Returns a function that tells whether a child runs that has started after this call. */
 export function watchChildren(): () => boolean {
@@ -48,6 +54,11 @@ export function findKilled(kill: () => void): { name: string; ended: Promise<voi
   }));
 }
 
+/** Runs a function, and reports each of its processes that is killed, as a timeout does. The function can end before them. */
+export function reportKills<T>(start: () => T, onKill: OnKill): T {
+  return killReceiver.run(onKill, start);
+}
+
 export function describeChild(child: Child): string {
   return child instanceof ChildProcess ? `the process ${child.spawnfile} (${child.pid})` : "a worker thread";
 }
@@ -58,12 +69,20 @@ export function followTree(child: Child): Promise<void> {
     return untilEnded(child);
   }
 
-  const [descendants, kill] = [new Array<Descendant>(), child.kill.bind(child)];
+  const descendants: Descendant[] = [];
+  beforeKill(child, (found) => descendants.push(...found));
+  return endTree(child, descendants);
+}
+
+function beforeKill(child: ChildProcess, receive: (descendants: Descendant[]) => void): void {
+  const kill = child.kill.bind(child);
   child.kill = (...values) => {
-    descendants.push(...(END_SIGNALS.test(String(values[0])) && !hasEnded(child) ? findDescendants(child.pid!) : []));
+    if (END_SIGNALS.test(String(values[0])) && !hasEnded(child)) {
+      receive(findDescendants(child.pid!));
+    }
+
     return kill(...values);
   };
-  return endTree(child, descendants);
 }
 
 async function untilEnded(child: Child): Promise<void> {
@@ -74,6 +93,10 @@ async function untilEnded(child: Child): Promise<void> {
 function follow(child: Child): void {
   running.set(child, starts!++);
   queueMicrotask(() => void untilEnded(child).then(() => running.delete(child)));
+  const onKill = killReceiver.getStore();
+  if (onKill && child instanceof ChildProcess) {
+    beforeKill(child, (descendants) => onKill(child, () => endTree(child, descendants)));
+  }
 }
 
 /** A failed spawn has no id, and no event `exit`. */

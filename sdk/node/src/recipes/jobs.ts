@@ -5,7 +5,7 @@ import type { Context } from "../context.js";
 import { CoordinationError, ignore } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after } from "../time.js";
-import { describeChild, findKilled, followTree } from "./children.js";
+import { describeChild, findKilled, followTree, reportKills } from "./children.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -47,7 +47,8 @@ export class Jobs {
       throw error;
     }
 
-    const job = typeof start === "function" ? start() : start;
+    const onKill = (child: ChildProcess, end: () => Promise<void>) => this.#isClosed || this.#add(describeChild(child), end());
+    const job = typeof start === "function" ? reportKills(start, onKill) : start;
     if (job instanceof ChildProcess || job instanceof Worker) {
       this.#add(describeChild(job), followTree(job));
       return job;

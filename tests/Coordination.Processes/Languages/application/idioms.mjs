@@ -264,6 +264,7 @@ await {
     for (const [start, stop] of [
       [(signal) => promisify(exec)(script('trap "" TERM;'), { signal }), (_, own) => own.abort()],
       [() => spawn(script('trap "" TERM;'), { shell: true }), (child) => child.kill()],
+      [(signal) => async () => await promisify(exec)(await script('trap "" TERM;'), { signal }), (_, own) => own.abort()],
     ]) {
       const [own, connecting] = [new AbortController(), connected()];
       const call = client.withLock(name, async (lock) => {
@@ -276,7 +277,7 @@ await {
       await assertHeldUntil(call, () => connection.end());
     }
 
-    equal(warnings.splice(0).filter((warning) => /waits for the process/.test(warning)).length, 2);
+    equal(warnings.splice(0).filter((warning) => /waits for the process/.test(warning)).length, 3);
 
     // Only a failure that nothing reads, and that the signal has not caused, is reported.
     await client.withLock(name, async (lock) => {

@@ -2,6 +2,7 @@
 
 import asyncio
 import functools
+import importlib
 import logging
 import multiprocessing
 import os
@@ -11,7 +12,7 @@ import subprocess
 import sys
 import threading
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from multiprocessing.pool import ThreadPool
 from unittest import mock
 
@@ -118,6 +119,25 @@ def case_timeouts():
         begun.wait()
         job.cancel()
 
+    def ignore_sigterm():
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)
+        signal.alarm(60)
+
+    def break_pool(lock):
+        workers = ProcessPoolExecutor(2, multiprocessing.get_context("fork"), ignore_sigterm)
+        workers.submit(int).result()
+        job = lock.track(workers.submit(os.read, reader, 1))
+        workers.submit(os._exit, 1)
+        job.exception()
+
+    async def leave_executor(_):
+        with suppress(asyncio.TimeoutError):
+            await asyncio.wait_for(asyncio.get_running_loop().run_in_executor(pool, pay), 0.1)
+
+    def leave_uvloop(lock):
+        with closing(uvloop.new_event_loop()) as own:
+            own.run_until_complete(leave_executor(lock))
+
     def run(work):
         with client.lock(name) as lock:
             if coroutine := work(lock):
@@ -132,7 +152,9 @@ def case_timeouts():
         lambda: asyncio.wrap_future(pool.submit(pay)), lambda: asyncio.get_running_loop().run_in_executor(pool, pay),
         lambda: asyncio.gather(asyncio.wrap_future(pool.submit(pay)), asyncio.to_thread(int, "x")),
         lambda: asyncio.shield(asyncio.wrap_future(pool.submit(pay))), fail_beside_thread)
-    for work in (kill, terminate, kill_async, cancel_on_loop, *(functools.partial(time_out, start=start) for start in starts)):
+    uvloop = importlib.import_module("uvloop")
+    works = (break_pool, kill, terminate, kill_async, cancel_on_loop, leave_executor, leave_uvloop)
+    for work in (*works, *(functools.partial(time_out, start=start) for start in starts)):
         ended = threading.Event()
         with mock.patch.object(logging.getLogger("coordination"), "warning", side_effect=lambda *_: warned.set()):
             warned, holder = threading.Event(), started(threading.Thread(target=run, args=[work]))
@@ -149,6 +171,29 @@ def case_timeouts():
     with mock.patch.object(logging.getLogger("coordination"), "warning") as warning:
         client.run_as_leader(name, lambda leadership: leadership.track(pool.submit(int, "x")))
     assert "failed job" in warning.call_args.args[0]
+
+
+def case_parts():
+    """A `map` of gevent ends with its first failure. Its other parts keep the lock, but the pool's other jobs do not."""
+    def pay(item):
+        gevent.sleep(0.3 * item)
+        attempts.append((1 / item, other.try_lock(name)))
+
+    def finish(job):
+        with suppress(ZeroDivisionError):
+            list(job) if hasattr(job, "__next__") else job.get()
+
+    gevent, attempts = importlib.import_module("gevent"), []
+    gevent.get_hub().exception_stream = None
+    pool = importlib.import_module("gevent.pool").Pool()
+    pool.spawn(gevent.sleep, 600)
+    for start in (pool.imap, pool.imap_unordered, pool.map_async):
+        lock = client.lock(name)
+        finish(lock.track(start(pay, [0, 1])))
+        (releasing := threading.Thread(target=lock.release)).start()
+        while releasing.is_alive() or not attempts:
+            gevent.sleep(0.01)
+        assert attempts.pop() == (1, None), start
 
 
 def case_paused():
