@@ -68,9 +68,8 @@ class AsyncClient(BaseClient):
                         if registration:
                             await leadership.wait_lost()
                     except Exception as error:
+                        candidacy.report_failure(error, leadership.is_lost)
                         leadership._stop()
-                        if not (isinstance(error, CancelledError) and leadership.is_lost):
-                            candidacy.report_failure()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
         """See `Client.campaign`."""

@@ -87,9 +87,8 @@ class Client(BaseClient):
                         if registration:
                             leadership.wait_lost()
                     except Exception as error:
+                        candidacy.report_failure(error, leadership.is_lost)
                         leadership._stop()
-                        if not (isinstance(error, CancelledError) and leadership.is_lost):
-                            candidacy.report_failure()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0, cancel: Cancellation | None = None) -> Lock:
         """Waits until this process leads. Others see the value. The election is `elections/NAME` in etcdctl.

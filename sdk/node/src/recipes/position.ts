@@ -55,6 +55,7 @@ export class Position {
       return remainingMs;
     }
 
+    lease.ending ??= ticket.stage === "holding" && !lease.cause ? { reason: "expired" } : undefined;
     const problem = ticket.end === "lost" ? "was removed" : `was not confirmed: ${ticket.failure?.message ?? "no response in time"}`;
     this.lose(lease.cause ?? `the key ${ticket.key} ${problem}`);
     return 0;
@@ -86,7 +87,7 @@ export class Position {
     if (this.marker) {
       const deletion = store.commit([isCreatedAt(ticket.key, ticket.token)], [remove(ticket.key), remove(this.marker)]);
       isLate = !(await within(patienceMs, deletion.catch(ignore)));
-    } else if (session.change().tickets.tryRelease(ticket)) {
+    } else if (!lease.ending && session.change().tickets.tryRelease(ticket)) {
       isLate = !(await this.changed.until(() => ticket.stage === "ended", undefined, patienceMs));
     }
 

@@ -1,5 +1,5 @@
 // Work that runs only while this process holds something. It is signalled to stop, and the release follows its end.
-import { types } from "node:util";
+import { inspect, types } from "node:util";
 import type { Context } from "../context.js";
 import { CoordinationError, hasStatus, ignore, LockLostError } from "../errors.js";
 import { isCausedBy, onAbort, withAny } from "../signals.js";
@@ -12,6 +12,9 @@ const RETRY_MS = 1000;
 
 /** A leader's work is signalled this long before its lease can end. */
 const STOP_MARGIN_MS = 1000;
+
+/** Members keep no more of an error. */
+const DETAIL_LENGTH_MAX = 200;
 
 export type Work<T> = (lock: Lock) => T | PromiseLike<T>;
 
@@ -62,6 +65,11 @@ export async function runAsLeader(
         state.isDone = !leadership.isLost;
       }
     } catch (error) {
+      if (!leadership.isLost) {
+        const text = types.isNativeError(error) ? `${error.name}: ${error.message}` : inspect(error);
+        leadership.position.lease.ending = { reason: "failed", detail: Buffer.from(text.slice(0, DETAIL_LENGTH_MAX)).toString() };
+      }
+
       if (!isCausedBy(leadership.signal, error)) {
         throw error;
       }
@@ -112,6 +120,7 @@ function superviseLeader({ stopTimeoutMs, warn, closing }: Context, leadership: 
   const check = () => {
     const leftMs = leadership.remainingMs - marginMs;
     if (leftMs <= 0) {
+      leadership.position.lease.ending ??= leadership.remainingMs > 0 ? { reason: "expired" } : undefined;
       leadership.stop(new LockLostError("the leadership is about to expire"));
     } else {
       stopTimer = after(Math.min(leftMs, 1000), check);

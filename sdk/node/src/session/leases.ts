@@ -6,6 +6,12 @@ const TRUSTED_SHARE = 0.9;
 /** More than any store writes. A restore skips a thousand revisions per millisecond. */
 const REVISIONS_PER_MS_MAX = 500;
 
+/** Why a lease is revoked, for the timelines of its keys. Members of release 0.3 ignore it. */
+export interface Ending {
+  reason: "failed" | "crashed" | "expired";
+  detail?: string;
+}
+
 /** Returns the time for a response. A request that was late on other links gets more, because the cluster is probably slow. */
 export function getPatienceMs(ttlMs: number, attemptMs: number, lateLinks: number): number {
   return lateLinks === 0 ? Math.min(ttlMs / 6, attemptMs) : attemptMs * 2 ** Math.min(lateLinks - 1, 3);
@@ -15,6 +21,8 @@ export function getPatienceMs(ttlMs: number, attemptMs: number, lateLinks: numbe
 export class Lease {
   /** The reason for its end. */
   cause: string | undefined;
+  /** Set if its end is no ordinary release. */
+  ending: Ending | undefined;
   validUntil: number;
   dueAt: number;
   sentAt: number | undefined;
@@ -31,8 +39,9 @@ export class Lease {
   }
 
   remainingMs(now: number): number {
-    if (now >= this.validUntil) {
-      this.cause ??= "no member confirmed a renewal of the session in time";
+    if (now >= this.validUntil && this.cause === undefined) {
+      this.cause = "no member confirmed a renewal of the session in time";
+      this.ending ??= { reason: "expired" };
     }
 
     return this.cause === undefined ? this.validUntil - now : 0;

@@ -3,7 +3,7 @@ import type { Http } from "../connection/http.js";
 import { RefusedError, UnavailableError, type Warn } from "../errors.js";
 import { after, duration, now, pause, within } from "../time.js";
 import { SessionFile } from "./crashes.js";
-import { Lease } from "./leases.js";
+import { type Ending, Lease } from "./leases.js";
 import type { Session } from "./session.js";
 
 const SPARES_MAX = 1024;
@@ -64,7 +64,7 @@ export class LeasePool {
   async revoke(lease: Lease): Promise<void> {
     this.session.change().drop(lease);
     this.#file?.remove(lease.id);
-    const revocation = this.#revoke(lease.id).finally(() => this.#revocations.delete(revocation));
+    const revocation = this.#revoke(lease.id, lease.ending).finally(() => this.#revocations.delete(revocation));
     this.#revocations.add(revocation);
     await within(2 * this.http.attemptTimeoutMs, revocation);
   }
@@ -115,15 +115,18 @@ export class LeasePool {
   }
 
   /** Returns false if the client was closed before a member responded. */
-  async #revoke(id: bigint): Promise<boolean> {
+  async #revoke(id: bigint, ending?: Ending): Promise<boolean> {
     for (;;) {
       try {
+        // Only etcd's call has fields for the ending. A balancer or a flag can refuse that route.
         const byHttp = (address: string) => this.http.send(address, { method: "DELETE", path: `/v1/sessions/${id}` });
-        await this.#send(() => this.session.call({ revoke: { leaseId: id } }), byHttp);
+        await (ending
+          ? this.http.call({ method: "POST", path: "/v3/lease/revoke", body: { ID: `${id}`, ...ending } })
+          : this.#send(() => this.session.call({ revoke: { leaseId: id } }), byHttp));
         return true;
       } catch (error) {
         if (!(error instanceof UnavailableError)) {
-          return error instanceof RefusedError;
+          return ending ? this.#revoke(id) : error instanceof RefusedError;
         }
       }
 
@@ -134,7 +137,7 @@ export class LeasePool {
   async #recover(): Promise<void> {
     try {
       this.#file = this.directory && process.platform === "linux" ? new SessionFile(this.directory) : undefined;
-      await this.#file?.recover((id) => this.#revoke(id));
+      await this.#file?.recover((id) => this.#revoke(id, { reason: "crashed" }));
     } catch (error) {
       this.warn(`cannot use the session directory ${this.directory}; after a crash, leases last for their TTL`, error);
     }

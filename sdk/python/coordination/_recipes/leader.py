@@ -1,8 +1,10 @@
 import asyncio
+import traceback
 from dataclasses import dataclass, field
 
 from .._connection.http import Request, segment
 from .._errors import CancelledError, CoordinationError, has_status, log
+from .._session.leases import Ending
 from .._tasks import spawn
 from .acquisition import Acquisition
 from .context import Context
@@ -14,6 +16,9 @@ _RETRY_SECONDS = 1.0
 
 # A leader's work is signalled this long before its lease can end.
 _STOP_MARGIN_SECONDS = 1.0
+
+# Members keep no more of an error.
+_DETAIL_LENGTH_MAX = 200
 
 
 @dataclass(frozen=True)
@@ -67,7 +72,12 @@ class Candidacy:
         if self.is_work_done and self._last and (failure := self._last.jobs.failure):
             log.warning("The work of the leader of %s has returned, so its failed job is not retried.", self.name, exc_info=failure)
 
-    def report_failure(self) -> None:
+    def report_failure(self, error: Exception, was_signalled: bool) -> None:
+        if was_signalled and isinstance(error, CancelledError):
+            return
+        if self._last and not was_signalled:
+            text = "".join(traceback.format_exception_only(type(error), error)).strip()[:_DETAIL_LENGTH_MAX]
+            self._last.lease.ending = Ending("failed", text.encode(errors="replace").decode())
         self._has_failed = True
         log.exception("The work of the leader of %s has failed, and starts again with the next leadership.", self.name)
 
@@ -125,6 +135,8 @@ class Candidacy:
             while (left := position.remaining() - margin) > 0:
                 if await position.changed.until(lambda: position.stopped.is_cancelled or position.is_handover_requested, min(left, 1)):
                     return
+            if position.remaining():
+                position.lease.ending = position.lease.ending or Ending("expired")
 
         instance = self.instance
         await (instance.changed.race(until_over(), lambda: instance and not instance.is_usable) if instance else until_over())

@@ -8,7 +8,7 @@ from .._cancellation import Cancellation
 from .._connection.store import is_created_at, remove
 from .._errors import log
 from .._jobs import Jobs
-from .._session.leases import Lease
+from .._session.leases import Ending, Lease
 from .._session.messages import Acquire
 from .._session.tickets import Ticket
 from .._tasks import Condition, spawn, within
@@ -73,6 +73,8 @@ class Position:
 
     def check(self) -> None:
         if not self.remaining():
+            if self.ticket.stage == "holding" and not (self.has_ended() or self.lease.cause):
+                self.lease.ending = self.lease.ending or Ending("expired")
             cause = self.ticket.failure.message if self.ticket.failure else "no response in time"
             problem = "was removed" if self.ticket.end == "lost" else f"was not confirmed: {cause}"
             self.lose(self.lease.cause or f"the key {self.ticket.key} {problem}")
@@ -136,7 +138,7 @@ class Position:
         if self.marker:
             deletion = context.store.commit([is_created_at(ticket.key, ticket.token)], remove(ticket.key), remove(self.marker))
             is_in_time = await within(context.patience, spawn(deletion))
-        elif context.session.change().tickets.try_release(ticket):
+        elif not self.lease.ending and context.session.change().tickets.try_release(ticket):
             is_in_time = await self.changed.until(lambda: ticket.end, context.patience)
         context.session.change().tickets.forget(ticket)
         if self._spare_ttl and not self.loss and not ticket.may_arrive_late and ticket.end in ("released", "busy"):

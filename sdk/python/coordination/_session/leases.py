@@ -1,5 +1,6 @@
 import math
 from collections.abc import Callable
+from typing import Literal, NamedTuple
 
 from .messages import Event
 
@@ -15,6 +16,13 @@ def get_patience(ttl: float, attempt_timeout: float, late_links: int) -> float:
     return min(ttl / 6, attempt_timeout) if late_links == 0 else attempt_timeout * (1 << min(late_links - 1, 3))
 
 
+class Ending(NamedTuple):
+    """Why a lease is revoked, for the timelines of its keys. Members of release 0.3 ignore it."""
+
+    reason: Literal["failed", "crashed", "expired"]
+    detail: str = ""
+
+
 class Lease:
     """A lease with its deadline, which counts from the sending of the last successful request. An ended lease stays ended."""
 
@@ -22,6 +30,8 @@ class Lease:
         self.id, self.ttl = id, ttl
         #: The reason for its end.
         self.cause: str | None = None
+        #: Set if its end is no ordinary release.
+        self.ending: Ending | None = None
         self.valid_until = sent_at + ttl * _TRUSTED_SHARE
         self.due_at = sent_at + ttl / 3
         self.sent_at: float | None = None
@@ -35,8 +45,9 @@ class Lease:
     def remaining(self, now: float) -> float:
         """Any thread can call this."""
         remaining = self.valid_until - now
-        if remaining <= 0:
-            self.cause = self.cause or "no member confirmed a renewal of the session in time"
+        if remaining <= 0 and not self.cause:
+            self.ending = self.ending or Ending("expired")
+            self.cause = "no member confirmed a renewal of the session in time"
         return 0.0 if self.cause else remaining
 
     def update_store(self, event: Event) -> bool:

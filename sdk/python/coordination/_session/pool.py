@@ -4,6 +4,7 @@ import os
 import secrets
 import sys
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import TypeVar
 
@@ -12,7 +13,7 @@ from .._errors import RefusedError, UnavailableError, log
 from .._tasks import spawn, within
 from .._time import duration, now
 from .crashes import SessionFile
-from .leases import Lease
+from .leases import Ending, Lease
 from .session import Session
 
 T = TypeVar("T")
@@ -82,7 +83,7 @@ class LeasePool:
         self._session.change().drop(lease)
         if self._file:
             self._file.remove(lease.id)
-        revocation = spawn(self._revoke(lease.id))
+        revocation = spawn(self._revoke(lease.id, lease.ending))
         self._revocations.add(revocation)
         revocation.add_done_callback(self._revocations.discard)
         return revocation
@@ -129,9 +130,14 @@ class LeasePool:
         granted = await self._http.send(address, Request("POST", "/v1/sessions", {"ttl": duration(ttl)}))
         return Lease(int(granted["lease_id"]), float(granted["ttl"].removesuffix("s")), sent_at)
 
-    async def _revoke(self, id: int) -> None:
+    async def _revoke(self, id: int, ending: Ending | None) -> None:
         while True:
             try:
+                if ending:
+                    # Only etcd's call has fields for it. A balancer or a flag can refuse that route.
+                    with suppress(RefusedError):
+                        await self._http.call(Request("POST", "/v3/lease/revoke", {"ID": str(id), **ending._asdict()}))
+                        return
                 request = Request("DELETE", f"/v1/sessions/{id}")
                 await self._send(lambda: self._session.call({"revoke": {"lease_id": id}}), lambda to: self._http.send(to, request))
                 return
@@ -147,7 +153,7 @@ class LeasePool:
         try:
             self._file = SessionFile(self._directory)
             for path, leases in self._file.find_abandoned():
-                await asyncio.gather(*map(self._revoke, leases))
+                await asyncio.gather(*(self._revoke(id, Ending("crashed")) for id in leases))
                 path.unlink(missing_ok=True)
         except OSError as error:
             log.warning("Cannot use the session directory %s; after a crash, leases last for their TTL: %s", self._directory, error)

@@ -347,6 +347,35 @@ await {
     await client.runAsLeader(name, (leadership) => rounds.shift()(leadership));
     deepEqual([rounds.length, warnings.length, await other.leader(name)], [0, 2, null]);
   },
+  async reasons() {
+    const read = async (timeline, count) => {
+      for (;;) {
+        const { entries } = await (await fetch(`${endpoints.split(",")[0]}/v1/timeline?name=${timeline}`)).json();
+        if (entries.filter((entry) => entry.end).length === count) {
+          return entries.map((entry) => `${entry.reason} ${entry.detail}`.trim()).reverse();
+        }
+      }
+    };
+
+    // The limit of the text is in the middle of a character.
+    const rounds = [() => Promise.reject(new RangeError(`x${"💥".repeat(200)}`)), () => Promise.reject(7), () => "done"];
+    await client.runAsLeader(name, () => rounds.shift()());
+    match((await read(`elections/${name}`, 3)).join("|"), /^failed RangeError: x💥+.?\|failed 7\|released$/u);
+
+    const options = { endpoints, sessionDirectory: mkdtempSync(`${tmpdir()}/sessions-`), ttlMs: 600_000 };
+    await rejects(runProgram(`await new Client(${JSON.stringify(options)}).lock("${name}"); process.kill(process.pid, "SIGKILL");`));
+    const restarted = new Client(options);
+    await restarted.withLock(name, () => {});
+    await restarted.close();
+    rmSync(options.sessionDirectory, { recursive: true, force: true });
+
+    // The holder gives up before the cluster does.
+    const block = (lock) => {
+      while (!lock.isLost);
+    };
+    await rejects(client.withLock(name, block, { ttlMs: 5000 }), LockLostError);
+    deepEqual(await read(`locks/${name}`, 3), ["crashed", "released", "expired"]);
+  },
   async cancellations() {
     const attempts = Array.from({ length: 200 }, (_, ms) => client.withLock(name, () => 1, { signal: AbortSignal.timeout(ms) }));
     await Promise.allSettled(attempts);

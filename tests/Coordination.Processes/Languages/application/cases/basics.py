@@ -1,10 +1,15 @@
 """Locks, leaders, limits and invalid input."""
 
 import asyncio
+import ctypes
 import gc
+import json
 import os
 import subprocess
+import sys
+import tempfile
 import threading
+import urllib.request
 from unittest import mock
 
 from coordination import AsyncClient, Client, LockBusyError, LockLostError, RefusedError
@@ -43,6 +48,33 @@ def case_balanced():
             balancer.stdin.write(b"\n")
             assert other.try_lock(f"{name}-0", wait=12) is None
             assert not any(lock.is_lost for lock in locks)
+
+
+def case_reasons():
+    def read(timeline, count):
+        while True:
+            with urllib.request.urlopen(f"{endpoints.split(',')[0]}/v1/timeline?name={timeline}") as response:
+                if len(ended := [entry for entry in json.load(response)["entries"] if entry.get("end")]) == count:
+                    return [f"{entry['reason']} {entry['detail']}".strip() for entry in reversed(ended)]
+
+    def fail():
+        raise OSError("\udcff is full")
+
+    rounds = [fail, str]
+    client.run_as_leader(name, lambda _: rounds.pop(0)())
+    assert read(f"elections/{name}", 2) == ["failed OSError: ? is full", "released"]
+
+    with tempfile.TemporaryDirectory() as folder:
+        crash = f"coordination.Client({endpoints!r}, session_directory={folder!r}, ttl=600).lock({name!r}); os.kill(os.getpid(), 9)"
+        subprocess.run([sys.executable, "-c", f"import coordination, os; {crash}"])
+        with Client(endpoints, session_directory=folder) as restarted:
+            restarted.lock(name).release()
+
+    # The holder gives up before the cluster does. This call keeps the interpreter lock, and so stops the renewals.
+    with client.lock(name, ttl=5) as lock:
+        while not lock.is_lost:
+            ctypes.PyDLL(None).usleep(int(lock.remaining * 1e6))
+    assert read(f"locks/{name}", 3) == ["crashed", "released", "expired"]
 
 
 def case_leader():
