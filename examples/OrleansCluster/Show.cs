@@ -3,17 +3,21 @@ using System.Diagnostics;
 namespace OrleansCluster;
 
 /// <summary>Starts, kills and stops processes, like an orchestrator. It never changes the membership of the store.</summary>
-internal sealed class Show(Settings settings, bool isShort, string folder, CancellationToken token) : IDisposable
+internal sealed class Show(Settings settings, bool isShort, string folder, CancellationTokenSource limit) : IDisposable
 {
     public const int SizeMax = 7;
     private const int Voters = 3;
 
+    /// <summary>The time for each step. The length of the whole show depends on the machine.</summary>
+    private static readonly TimeSpan StepMax = TimeSpan.FromMinutes(5);
+
     private readonly List<ChildProcess> _processes = [];
     private readonly SortedDictionary<int, ChildProcess> _silos = [];
     private readonly Customers _customers = new(settings.Ports, TimeSpan.FromMilliseconds(isShort ? 300 : 100));
-    private readonly StoreAdministrator _administrator = new(token);
+    private readonly StoreAdministrator _administrator = new(limit.Token);
     private readonly Pods? _pods = settings.Kubeconfig is { } kubeconfig ? new(kubeconfig) : null;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly CancellationToken _token = limit.Token;
     private int _lastSilo;
 
     /// <returns>The exit code.</returns>
@@ -25,8 +29,8 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
             return 2;
         }
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(9));
-        using var show = new Show(settings, isShort, Directory.CreateTempSubdirectory("bank-").FullName, limit.Token);
+        using var limit = new CancellationTokenSource(StepMax);
+        using var show = new Show(settings, isShort, Directory.CreateTempSubdirectory("bank-").FullName, limit);
         try
         {
             await show.ChangeClusterAsync(size);
@@ -35,7 +39,7 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
         catch (Exception failure) when (failure is InvalidOperationException or OperationCanceledException or HttpRequestException)
         {
             var logs = show._processes.Select(process => $"--- {process.Name}\n{process.Log}");
-            var reason = limit.IsCancellationRequested ? "It took over nine minutes. On a busy machine, try --size=4." : failure.Message;
+            var reason = limit.IsCancellationRequested ? "A step took five minutes. On a busy machine, try --size=4." : failure.Message;
             await Console.Error.WriteLineAsync($"{string.Join('\n', logs)}\nThe show failed: {reason}");
             return 1;
         }
@@ -53,14 +57,14 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
     {
         // The only step for which an operator is needed, once in the life of a cluster.
         var first = Directory.CreateDirectory(FolderOf(1)).FullName;
-        await File.WriteAllTextAsync(Path.Combine(first, "create-cluster"), string.Empty, token);
+        await File.WriteAllTextAsync(Path.Combine(first, "create-cluster"), string.Empty, _token);
         await AddSilosAsync(1);
         if (settings.Password is { } password)
         {
             await _administrator.EnableUsersAsync(first, password);
         }
 
-        await Task.WhenAll(Enumerable.Range(1, 2).Select(web => Start("web", web, settings.ToVariables()).WaitUntilReadyAsync(token)));
+        await Task.WhenAll(Enumerable.Range(1, 2).Select(web => Start("web", web, settings.ToVariables()).WaitUntilReadyAsync(_token)));
         _customers.Start();
         await ReportAsync("Started 1 silo and 2 front ends");
         Console.WriteLine($"        Orleans' dashboard shows the grains of the store at {settings.Ports.FrontEndOf(1)}dashboard/");
@@ -82,6 +86,7 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
             {
                 await AddSilosAsync(1);
                 await RemoveSiloAsync(old);
+                limit.CancelAfter(StepMax);
             }
 
             voters = await ReportAsync("Replaced all silos, one after another");
@@ -104,12 +109,12 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
 
     private async Task<bool> PrintSumsAsync()
     {
-        var stored = await _customers.StopAsync(token);
+        var stored = await _customers.StopAsync(_token);
         Console.WriteLine($"Deposits: {_customers.Deposits} acknowledged, {stored} stored, {_customers.LostDeposits} lost.");
         Console.WriteLine($"Locks: {_customers.Visits} held, {_customers.Overlaps} with two holders.");
         if (_pods is not null)
         {
-            Console.WriteLine($"Pods with Orleans' labels: {string.Join(' ', await _pods.ListLabeledAsync(token))}.");
+            Console.WriteLine($"Pods with Orleans' labels: {string.Join(' ', await _pods.ListLabeledAsync(_token))}.");
             await Task.WhenAll(_silos.Keys.ToList().Select(silo => RemoveSiloAsync(silo, isKilled: true)));
         }
 
@@ -122,10 +127,11 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
         int[] voters;
         while ((voters = await FindVotersAsync()).Length != Math.Min(Voters, _silos.Count) || !voters.All(_silos.ContainsKey))
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(200), token);
+            await Task.Delay(TimeSpan.FromMilliseconds(200), _token);
         }
 
-        await _customers.WaitUntilServedAsync(token);
+        await _customers.WaitUntilServedAsync(_token);
+        limit.CancelAfter(StepMax);
         Console.WriteLine(
             $"{_clock.Elapsed.TotalSeconds,4:0} s  {step}. Silos: {string.Join(' ', _silos.Keys)}. Voters: {string.Join(' ', voters)}. "
             + $"So far {_customers.Deposits} deposits, {_customers.Visits} locks, {_customers.Failures} failed requests.");
@@ -144,11 +150,11 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
         for (var added = 0; added < count; added++)
         {
             var (silo, variables) = (++_lastSilo, settings.ToVariables());
-            await (_pods?.CreateAsync(silo, settings.Ports, variables, token) ?? Task.CompletedTask);
+            await (_pods?.CreateAsync(silo, settings.Ports, variables, _token) ?? Task.CompletedTask);
             _silos[silo] = Start("silo", silo, variables);
         }
 
-        await Task.WhenAll(_processes.TakeLast(count).Select(silo => silo.WaitUntilReadyAsync(token)));
+        await Task.WhenAll(_processes.TakeLast(count).Select(silo => silo.WaitUntilReadyAsync(_token)));
     }
 
     private async Task RemoveSiloAsync(int silo, bool isKilled = false)
@@ -161,10 +167,10 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
         }
         else
         {
-            await process.StopAsync(token);
+            await process.StopAsync(_token);
         }
 
-        await (_pods?.DeleteAsync(silo, token) ?? Task.CompletedTask);
+        await (_pods?.DeleteAsync(silo, _token) ?? Task.CompletedTask);
     }
 
     private ChildProcess Start(string role, int number, Dictionary<string, string?> variables)

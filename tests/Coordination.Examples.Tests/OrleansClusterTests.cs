@@ -7,8 +7,8 @@ public sealed class OrleansClusterTests(ITestOutputHelper output)
     private const int PortCount = 59;
     private const int SilosMax = 19;
 
-    /// <summary>Longer than the show's own limit, after which the show prints the logs of its processes.</summary>
-    private static readonly TimeSpan ShowMax = TimeSpan.FromSeconds(570);
+    /// <summary>The show ends a stuck step itself, and prints the logs of its processes. Two cores need ten minutes for it.</summary>
+    private static readonly TimeSpan ShowMax = TimeSpan.FromMinutes(20);
 
     [Fact]
     public async Task The_short_show_passes_with_tls_users_and_kubernetes_hosting()
