@@ -1,3 +1,4 @@
+using Coordination.Replication.Planning;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 
@@ -28,7 +29,8 @@ public interface IReplicaObserver
     /// <param name="term">The term.</param>
     /// <param name="leader">The id of the member.</param>
     /// <param name="previous">Why the previous leader has stopped, as far as this replica knows.</param>
-    void OnLeaderFound(ulong term, ulong leader, LeaderEnd previous);
+    /// <param name="cause">Why this replica has transferred the leadership; null if it has not, or an operator has asked for that.</param>
+    void OnLeaderFound(ulong term, ulong leader, LeaderEnd previous, Reason? cause);
 
     /// <summary>Called when the replica has stopped.</summary>
     void OnStopped();

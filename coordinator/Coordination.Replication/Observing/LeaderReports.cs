@@ -1,4 +1,5 @@
 using Coordination.Raft;
+using Coordination.Replication.Planning;
 
 namespace Coordination.Replication.Observing;
 
@@ -6,7 +7,11 @@ namespace Coordination.Replication.Observing;
 internal sealed class LeaderReports(IReplicaObserver observer, ulong self)
 {
     private LeaderEnd _end;
+    private Reason? _cause;
     private bool _hasPreVoted;
+
+    /// <summary>Called when the planner has started a transfer.</summary>
+    public void Explain(Reason cause) => _cause = cause;
 
     public void Add(RaftEvent happened)
     {
@@ -18,7 +23,7 @@ internal sealed class LeaderReports(IReplicaObserver observer, ulong self)
                 _end = LeaderEnd.Transferred;
                 break;
             case RaftEventKind.TransferAborted:
-                _end = LeaderEnd.Unknown;
+                (_end, _cause) = (LeaderEnd.Unknown, null);
                 break;
             case RaftEventKind.LeaderGone or RaftEventKind.QuorumLost:
                 _end = happened.Kind == RaftEventKind.LeaderGone ? LeaderEnd.Gone : LeaderEnd.TimedOut;
@@ -42,7 +47,7 @@ internal sealed class LeaderReports(IReplicaObserver observer, ulong self)
 
     private void Report(RaftEvent happened, ulong leader, LeaderEnd previous)
     {
-        observer.OnLeaderFound(happened.Term.Value, leader, previous);
-        (_end, _hasPreVoted) = (LeaderEnd.Unknown, false);
+        observer.OnLeaderFound(happened.Term.Value, leader, previous, previous == LeaderEnd.Transferred ? _cause : null);
+        (_end, _cause, _hasPreVoted) = (LeaderEnd.Unknown, null, false);
     }
 }

@@ -79,6 +79,7 @@ public sealed partial class ReplicaPlanner
         }
 
         node.TransferLeadership(new ReplicaId(move.Successor));
+        _loop.Applier.Observation?.Leaders.Explain(move.Reason);
         _lastTransfer = (node.Term, move.Successor);
         var level = move.Reason is Reason.Leaving or Reason.NotPreferred ? LogLevel.Information : LogLevel.Warning;
         var reason = move.Reason.Describe();

@@ -37,7 +37,7 @@ public sealed class TimelineKeeperTests : IDisposable
 
         await using (var keeper = Start(new FakeHost { UsableDiskBytes = fault == "nearly full" ? Samples.Small.Bytes : long.MaxValue }))
         {
-            keeper.CreateFeed(0).OnLeaderFound(2, 1, LeaderEnd.Unknown);
+            keeper.CreateFeed(0).OnLeaderFound(2, 1, LeaderEnd.Unknown, null);
             Assert.Equal("m1", (await keeper.AnswerAsync(Leaders))!.Records.Single().Record.Holder.Name);
         }
 

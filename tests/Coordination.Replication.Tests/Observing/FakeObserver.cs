@@ -1,4 +1,5 @@
 using Coordination.Replication.Observing;
+using Coordination.Replication.Planning;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 
@@ -9,7 +10,10 @@ internal sealed class FakeObserver : IReplicaObserver
 {
     public (ulong Term, ulong Leader, LeaderEnd Previous) Found { get; private set; }
 
-    public void OnLeaderFound(ulong term, ulong leader, LeaderEnd previous) => Found = (term, leader, previous);
+    public Reason? Cause { get; private set; }
+
+    public void OnLeaderFound(ulong term, ulong leader, LeaderEnd previous, Reason? cause) =>
+        (Found, Cause) = ((term, leader, previous), cause);
 
     public void OnLeaderLost() => Found = default;
 

@@ -1,6 +1,7 @@
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Replication.Observing;
+using Coordination.Replication.Planning;
 using static Coordination.Raft.RaftEventKind;
 
 namespace Coordination.Replication.Tests.Observing;
@@ -24,5 +25,21 @@ public sealed class LeaderReportsTests
         Array.ForEach(events, kind => reports.Add(new RaftEvent(kind, new Term(3), default, new ReplicaId(2))));
 
         Assert.Equal((3UL, events[^1] == BecameLeader ? 1UL : 2UL, expected), observer.Found);
+    }
+
+    [Theory]
+    [InlineData(Reason.FullDisk, TransferStarted, BecameFollower, LeaderKnown)]
+    [InlineData(null, TransferStarted, TransferAborted, TransferStarted, LeaderKnown)]
+    [InlineData(null, TransferStarted, QuorumLost, LeaderKnown)]
+    [InlineData(null, TransferStarted, LeaderKnown, BecameCandidate, BecameLeader)]
+    public void The_reason_of_the_planner_explains_only_its_own_transfer(Reason? expected, params RaftEventKind[] events)
+    {
+        var observer = new FakeObserver();
+        var reports = new LeaderReports(observer, self: 1);
+
+        reports.Explain(Reason.FullDisk);
+        Array.ForEach(events, kind => reports.Add(new RaftEvent(kind, new Term(3), default, new ReplicaId(2))));
+
+        Assert.Equal(expected, observer.Cause);
     }
 }

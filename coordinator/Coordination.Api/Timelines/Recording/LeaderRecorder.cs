@@ -1,5 +1,6 @@
 using Coordination.Api.Timelines.Keeping;
 using Coordination.Replication.Observing;
+using Coordination.Replication.Planning;
 
 namespace Coordination.Api.Timelines.Recording;
 
@@ -27,7 +28,8 @@ internal sealed class LeaderRecorder(TimelineStore store, ITimelineHost host, ui
 
             // Without a cause, this replica may only have been cut off when it lost the leader.
             var end = found.Previous == LeaderEnd.Unknown ? found.Time : missed.Value;
-            store.Add(_name, _leader with { End = Math.Max(end, _leader.Start), Ending = EndingOf(found.Previous) });
+            var detail = found.Cause is { } cause ? $"this member {cause.Describe()}" : string.Empty;
+            store.Add(_name, _leader with { End = Math.Max(end, _leader.Start), Ending = EndingOf(found.Previous), Detail = detail });
         }
 
         var member = new Holder(Holder.Clean(host.GetMemberName(found.Leader)));

@@ -1,5 +1,6 @@
 using Coordination.Replication.Leases;
 using Coordination.Replication.Observing;
+using Coordination.Replication.Planning;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 
@@ -65,9 +66,9 @@ internal sealed class ReplicaFeed(uint partition, TimelineInbox inbox, TimeProvi
     public void OnLeaderLost() => TryRun(0, static (feed, _) => feed.Offer(new LeaderLostInput(feed, feed.Now)));
 
     /// <inheritdoc/>
-    public void OnLeaderFound(ulong term, ulong leader, LeaderEnd previous) => TryRun(
-        (term, leader, previous),
-        static (feed, found) => feed.Offer(new LeaderFoundInput(feed, feed.Now, found.term, found.leader, found.previous)));
+    public void OnLeaderFound(ulong term, ulong leader, LeaderEnd previous, Reason? cause) => TryRun(
+        (term, leader, previous, cause),
+        static (feed, found) => feed.Offer(new LeaderFoundInput(feed, feed.Now, found.term, found.leader, found.previous, found.cause)));
 
     /// <inheritdoc/>
     public void OnStopped() => TryRun(0, static (feed, _) => feed.Add(new StoppedInput(feed, feed.Now)));

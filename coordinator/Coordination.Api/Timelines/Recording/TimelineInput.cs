@@ -1,4 +1,5 @@
 using Coordination.Replication.Observing;
+using Coordination.Replication.Planning;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 
@@ -26,7 +27,7 @@ internal sealed record ResetInput(ReplicaFeed Feed, long Time, StoreView View, l
 internal sealed record LeaderLostInput(ReplicaFeed Feed, long Time) : TimelineInput(Feed, Time);
 
 /// <summary>The replica knows the leader of a term.</summary>
-internal sealed record LeaderFoundInput(ReplicaFeed Feed, long Time, ulong Term, ulong Leader, LeaderEnd Previous)
+internal sealed record LeaderFoundInput(ReplicaFeed Feed, long Time, ulong Term, ulong Leader, LeaderEnd Previous, Reason? Cause)
     : TimelineInput(Feed, Time);
 
 /// <summary>The replica has stopped.</summary>

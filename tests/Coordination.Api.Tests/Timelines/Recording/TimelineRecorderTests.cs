@@ -1,5 +1,6 @@
 using Coordination.Api.Timelines;
 using Coordination.Replication.Observing;
+using Coordination.Replication.Planning;
 
 namespace Coordination.Api.Tests.Timelines.Recording;
 
@@ -80,18 +81,20 @@ public sealed class TimelineRecorderTests
     public void The_clusters_leaders_have_their_terms_and_the_time_without_one()
     {
         var replica = new RecordedReplica();
-        replica.Feed.OnLeaderFound(2, 1, LeaderEnd.Unknown);
+        replica.Feed.OnLeaderFound(2, 1, LeaderEnd.Unknown, null);
         replica.Time.Advance(TimeSpan.FromSeconds(10));
         replica.Feed.OnLeaderLost();
         replica.Time.Advance(TimeSpan.FromSeconds(5));
-        replica.Feed.OnLeaderFound(3, 2, LeaderEnd.Gone);
+        replica.Feed.OnLeaderFound(3, 2, LeaderEnd.Gone, null);
         replica.Feed.OnLeaderLost();
-        replica.Feed.OnLeaderFound(3, 2, LeaderEnd.Unknown);
-        replica.Feed.OnLeaderFound(4, 1, LeaderEnd.Transferred);
+        replica.Feed.OnLeaderFound(3, 2, LeaderEnd.Unknown, null);
+        replica.Feed.OnLeaderFound(4, 1, LeaderEnd.Transferred, Reason.FullDisk);
 
         var entries = replica.Read(".cluster").Entries;
 
-        Assert.Equal(["m1: crashed: its process ended", "m2: handed over", "m1: still leads"], replica.Describe(".cluster"));
+        Assert.Equal(
+            ["m1: crashed: its process ended", "m2: handed over: this member has a full disk", "m1: still leads"],
+            replica.Describe(".cluster"));
         Assert.Equal(("2026-01-31T00:00:10.000Z", "2026-01-31T00:00:15.000Z"), (entries[2].End, entries[1].Start));
     }
 }
