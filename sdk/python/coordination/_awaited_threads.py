@@ -36,6 +36,11 @@ def follow_threads(jobs: Jobs) -> Jobs:
     return jobs
 
 
+def find_holds() -> list[tuple[str, str]]:
+    """Returns the keys and tokens of the locks under which the caller runs, the outermost first."""
+    return [jobs.hold for jobs in _entered.get() if jobs.state == "held" and jobs.hold[0].startswith("locks/")]
+
+
 def start_tracked(jobs: Jobs, coroutine: Coroutine[Any, Any, Any]) -> "asyncio.Task[Any]":
     def start() -> "asyncio.Task[Any]":
         _tracking.set((*_tracking.get(), follow_threads(jobs))[-_NESTING_MAX:])

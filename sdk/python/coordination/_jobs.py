@@ -40,6 +40,8 @@ class Jobs:
 
     def __init__(self) -> None:
         self.state: Literal["waiting", "held", "released"] = "waiting"
+        #: The key of the lock and its fencing token, once it is held.
+        self.hold = ("", "")
         #: The first exception of a tracked pool job. A pool reports none.
         self.failure: BaseException | None = None
         self._all: set[Job] = set()

@@ -30,6 +30,7 @@ class BaseLock:
         #: The holder's key in the store.
         self.key = position.ticket.key
         self._loop, self._position = loop, position
+        position.jobs.hold = (self.key, str(self.fencing_token))
         self._is_used = False
         #: The exception whose handler has acquired the lock.
         self._earlier_error = sys.exc_info()[1]

@@ -25,7 +25,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
     [InlineData("batch"), InlineData("tasks"), InlineData("join"), InlineData("restarted"), InlineData("abandoned"), InlineData("own")]
     [InlineData("late"), InlineData("pending"), InlineData("reraised"), InlineData("restart"), InlineData("autospec")]
-    [InlineData("paused"), InlineData("parts")]
+    [InlineData("paused"), InlineData("parts"), InlineData("nested")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio", "gevent", "uvloop");

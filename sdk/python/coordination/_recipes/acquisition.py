@@ -1,6 +1,7 @@
 import asyncio
 import math
 
+from .._awaited_threads import find_holds
 from .._connection.http import segment
 from .._connection.store import put
 from .._errors import RefusedError, UnavailableError, has_status
@@ -45,6 +46,7 @@ class Acquisition:
         self._max_hold = None if max_hold is None else check_seconds("max_hold", max_hold, 0.001)
         self._deadline = now() + check_seconds("wait", wait, -math.inf)
         self._has_waited = False
+        self._holds = find_holds()
 
     async def run(self) -> Position | None:
         """Returns None if another process still holds the lock when the time is up."""
@@ -80,7 +82,7 @@ class Acquisition:
             failures += 1
 
     async def _create_position(self) -> Position:
-        queue, value = f"{self._name}/", describe_process() if self._proposal is None else self._proposal
+        queue, value = f"{self._name}/", describe_process(self._holds) if self._proposal is None else self._proposal
         marker = f"{self._name}.delay" if self._names_marker else ""
         leases = self._context.leases
         lease = (leases.take_spare(self._ttl, queue) if self._is_lock else None) or await leases.grant(self._ttl)

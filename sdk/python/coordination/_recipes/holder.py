@@ -8,6 +8,7 @@ import re
 import secrets
 import socket
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -21,6 +22,9 @@ from .position import Position
 
 # Shorter holds cost no second write.
 _DESCRIBED_AFTER_SECONDS = 1.0
+
+_HOLDS_MAX = 8
+_HOLDS_BYTES_MAX = 2048
 
 
 @dataclass(frozen=True)
@@ -41,8 +45,13 @@ def name_candidate() -> str:
     return f"{socket.gethostname()}-{secrets.token_hex(6)}-1"
 
 
-def describe_process() -> str:
-    return json.dumps({"host": socket.gethostname(), "process": os.path.basename(sys.argv[0]), "pid": os.getpid(), "since": _format_now()})
+def describe_process(holds: Sequence[tuple[str, str]] = ()) -> str:
+    """:param holds: The locks that a waiter holds, which reveal deadlocks. Only the last ones fit."""
+    process = {"host": socket.gethostname(), "process": os.path.basename(sys.argv[0]), "pid": os.getpid(), "since": _format_now()}
+    holds = holds[-_HOLDS_MAX:]
+    while len(json.dumps(holds)) > _HOLDS_BYTES_MAX:
+        holds = holds[1:]
+    return json.dumps({**process, "holds": dict(holds)} if holds else process)
 
 
 def supervise_hold(position: Position, description: str, max_hold: float | None) -> None:

@@ -1,6 +1,7 @@
 """Locks, leaders, limits and invalid input."""
 
 import asyncio
+import base64
 import ctypes
 import gc
 import json
@@ -39,6 +40,21 @@ def case_holder():
         raises(LockLostError, "exceeded its max_hold", client.with_lock, name, work, max_hold=0.3)
     waiters.pop().join()
     assert client.with_lock(name, lambda _: 7, max_hold=600) == 7
+
+
+def case_nested():
+    """A waiter names the locks that it holds, so that the doctor finds deadlocks. Long names do not all fit."""
+    def read_holds():
+        with client.lock(name) as lock:
+            body = json.dumps({"key": base64.b64encode(lock.key.encode()).decode()}).encode()
+            with urllib.request.urlopen(f"{endpoints.split(',')[0]}/v3/kv/range", body) as response:
+                return json.loads(base64.b64decode(json.load(response)["kvs"][0]["value"])).get("holds")
+
+    with client.campaign(name, "me"), client.lock(f"{name}-outer") as outer:
+        assert read_holds() == {outer.key: str(outer.fencing_token)}
+        with client.lock(name.ljust(255, "€")), client.lock(name.ljust(254, "€")) as last:
+            assert list(read_holds()) == [last.key]
+    assert read_holds() is None
 
 
 def case_balanced():
