@@ -13,6 +13,9 @@ internal sealed class TimelineAnswers(TimelineStore store, ITimelineHost host, l
     /// </summary>
     private const int EarlierRecords = 16;
 
+    /// <summary>Each holder has at most one summary that spans the end of a page.</summary>
+    private const int ShownSummaries = 256;
+
     private readonly TimelinePart _part = new() { Time = now, Oldest = store.Oldest };
 
     public TimelinePart Answer(TimelineQuestion question)
@@ -46,6 +49,10 @@ internal sealed class TimelineAnswers(TimelineStore store, ITimelineHost host, l
     private void AddRecords(TimelineQuestion question)
     {
         var timeline = store.Find(question.Name) ?? new NameTimeline(question.Name);
+
+        // Members can summarize differently. A summary of an earlier page hides the parts of it that other members have.
+        var shown = timeline.Records.Skip(timeline.FindPosition(question.Before)).Where(record => record.FirstRevision < question.Before);
+        _part.AddRecords(shown.Take(ShownSummaries).Reverse().Select(record => (question.Name, record)));
         var begun = ListBefore(timeline, question.Before).Where(record => record.Start <= question.To
             && (question.Token == 0 || (record.FirstRevision <= question.Token && question.Token <= record.Revision)));
         AddPage(begun.Where(record => LastsUntil(record, question.From)).Select(record => (question.Name, record)), question.Limit);

@@ -16,8 +16,8 @@ internal static class TimelinePages
 
         // Before the last record of a cut answer, that member may know more.
         var first = parts.Where(static part => part.More).Select(static part => part.Names[^1].Records[^1].Revision).DefaultIfEmpty().Max();
-        var records = merged.Records.Reverse().Where(record => record.Revision >= first && record.Start <= question.To
-            && (record.Ending == Ending.Open || record.End >= question.From)).ToList();
+        var records = merged.Records.Reverse().Where(record => record.Revision >= first && record.Revision < question.Before
+            && record.Start <= question.To && (record.Ending == Ending.Open || record.End >= question.From)).ToList();
         if (records.Count > question.Limit && records[question.Limit - 1].Revision is var last && last > records[^1].Revision)
         {
             first = last;

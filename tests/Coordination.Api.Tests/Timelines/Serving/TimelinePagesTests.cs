@@ -34,6 +34,25 @@ public sealed class TimelinePagesTests
         Assert.Equal(Enumerable.Range(1, 200).Reverse().Select(static token => (long)token), tokens);
     }
 
+    [Theory, InlineData(1), InlineData(2), InlineData(5), InlineData(100)]
+    public void Pages_count_each_hold_once_if_the_members_have_summarized_differently(int limit)
+    {
+        foreach (var (member, summarized) in _members.Zip([45, 43, 24]))
+        {
+            member.Merge(Name, Hold(summarized, summarized) with { FirstRevision = 1, Count = summarized, Start = Midnight });
+            Enumerable.Range(summarized + 1, 60 - summarized).ToList().ForEach(token => member.Merge(Name, Hold(token, token)));
+        }
+
+        var count = 0L;
+        for (var before = long.MaxValue; before != 0;)
+        {
+            var page = Read(before: before, limit: limit);
+            (count, before) = (count + page.Entries.Sum(static entry => entry.Count), page.Next);
+        }
+
+        Assert.Equal(60, count);
+    }
+
     [Fact]
     public void A_member_that_lags_does_not_put_an_ended_hold_at_a_later_time()
     {
