@@ -39,6 +39,9 @@ internal sealed class ProgramInstance : IAsyncDisposable
     /// <summary>Gets a token that is cancelled when the registered instance becomes critical for the first time.</summary>
     public CancellationToken Critical => _critical.Token;
 
+    /// <summary>Gets or sets what the service's timeline shows if the instance ends without a drain.</summary>
+    public RevocationReason? Failure { get; set; }
+
     /// <summary>Drains and deregisters the instance. Failures only shorten the wait.</summary>
     public async Task DrainAsync(CancellationToken cancellationToken)
     {
@@ -63,6 +66,7 @@ internal sealed class ProgramInstance : IAsyncDisposable
         await _registering;
         if (_registration is { } registration)
         {
+            registration.Explain(Failure);
             await registration.DisposeAsync();
         }
 

@@ -108,7 +108,8 @@ internal sealed class Supervisor(
         }
         else if (!stop.IsCancellationRequested && await program.Exit is not 0 and var code)
         {
-            leadership?.Explain(RevocationReason.Failed($"the program exited with code {code}"));
+            instance.Failure = RevocationReason.Failed($"the program exited with code {code}");
+            leadership?.Explain(instance.Failure);
         }
 
         await StopAsync(program, group, instance, ending);

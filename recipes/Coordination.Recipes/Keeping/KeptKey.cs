@@ -50,6 +50,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     private Task _watch = Task.CompletedTask;
     private bool _isOver;
 
+    /// <summary>Gets or sets what the timelines show for the disposal; null for a normal end.</summary>
+    public RevocationReason? Reason { get; set; }
+
     /// <summary>Gets a token that is cancelled when another owner has written the key.</summary>
     public CancellationToken ReplacedToken => _replaced.Token;
 
@@ -119,6 +122,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         await DisposeLostSessionsAsync().ConfigureAwait(false);
         if (_session is not null)
         {
+            _session.Reason = Reason;
             await _session.DisposeAsync().ConfigureAwait(false);
         }
     }

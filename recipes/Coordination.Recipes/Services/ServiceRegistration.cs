@@ -187,6 +187,9 @@ public sealed partial class ServiceRegistration : IInstanceRegistration
         _scope.Add(this);
     }
 
+    /// <summary>Sets what the service's timeline shows for the disposal.</summary>
+    internal void Explain(RevocationReason? reason) => _key.Reason = reason;
+
     /// <summary>Waits until the instance accepts requests, or until it does not.</summary>
     internal Task WaitUntilUsableAsync(bool isUsable, CancellationToken cancellationToken) => _changed.WaitUntilAsync(
         () => isUsable == (InstanceFilter.Usable.Matches(Instance) && !ReplacedToken.IsCancellationRequested), cancellationToken);

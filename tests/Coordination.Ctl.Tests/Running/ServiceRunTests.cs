@@ -58,6 +58,7 @@ public sealed class ServiceRunTests(SharedServer server) : IClassFixture<SharedS
 
         Assert.Equal(128 + Signal.Killed, await run.Exits());
         Assert.Empty(await Instances("dying"));
+        await CtlProgram.RunUntil("failed: the program exited with code 137", server.Url, "history", "services/dying");
         Assert.False(Directory.Exists($"/proc/{ids[1]}"));
     }
 
