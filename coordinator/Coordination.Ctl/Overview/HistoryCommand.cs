@@ -47,22 +47,24 @@ internal static class HistoryCommand
         var (name, isTimed) = (request.Name, request.From.Length + request.To.Length > 0 || parsed.Has("limit"));
         var key = ByteString.CopyFromUtf8(parsed[0]);
         var isName = await HasTimelineAsync(invocation, name);
-        if (!isTimed && (!isName || await ExistsAsync(invocation, key)))
-        {
-            var changes = await KeyChanges.ReadAsync(invocation.Connection, key);
-            if (changes.Count > 0 || await FindFullNameAsync(invocation, name) is not { } full)
-            {
-                await WriteChangesAsync(invocation, key, changes);
-                return ExitCode.Success;
-            }
+        var exists = !isTimed && await ExistsAsync(invocation, key);
+        var changes = !isTimed && (isName != true || exists) ? await KeyChanges.ReadAsync(invocation.Connection, key) : null;
+        var full = changes is [_, ..] || parsed[0].EndsWith('/') ? null : await FindFullNameAsync(invocation, name, isName == true);
 
-            request.Name = full;
-        }
-        else if (!isName)
+        // The name of a lock can be mistyped, or belong to the timeline of another name.
+        var isUnknownName = isName == false && !exists && HasPrefix(name);
+        if (changes is [_, ..] || (changes is not null && full is null && !isUnknownName))
         {
-            request.Name = await FindFullNameAsync(invocation, name) ?? name;
+            await WriteChangesAsync(invocation, key, changes);
+            return ExitCode.Success;
         }
 
+        if (full is not null && isName == true)
+        {
+            await Console.Error.WriteLineAsync($"This is the timeline of {full}. For that of {name}, add a slash at the end.");
+        }
+
+        request.Name = full ?? name;
         await TimelineReport.WriteAsync(invocation, request, parsed.Number("limit"));
         return ExitCode.Success;
     }
@@ -77,7 +79,7 @@ internal static class HistoryCommand
         var at = FindTime("at");
         return new GetTimelineRequest
         {
-            Name = parsed[0].TrimEnd('/'),
+            Name = parsed[0].EndsWith('/') ? parsed[0][..^1] : parsed[0],
             From = Write((at ?? FindTime("since"))?.Start),
             To = Write((at ?? FindTime("until"))?.End),
         };
@@ -90,8 +92,8 @@ internal static class HistoryCommand
         static string Write(DateTimeOffset? time) => time?.ToString("O", CultureInfo.InvariantCulture) ?? string.Empty;
     }
 
-    /// <summary>Returns false for etcd and earlier releases, too.</summary>
-    private static async Task<bool> HasTimelineAsync(Invocation invocation, string name)
+    /// <summary>Returns null for etcd and earlier releases, and for an invalid name.</summary>
+    private static async Task<bool?> HasTimelineAsync(Invocation invocation, string name)
     {
         var request = new ListTimelinesRequest { Prefix = name, Limit = 1 };
         try
@@ -103,16 +105,21 @@ internal static class HistoryCommand
         catch (RpcException refusal) when (
             refusal.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition or StatusCode.InvalidArgument)
         {
-            return false;
+            return null;
         }
     }
 
-    /// <summary>Applications leave out the prefix of a name, so people do, too.</summary>
-    private static async Task<string?> FindFullNameAsync(Invocation invocation, string name)
+    private static bool HasPrefix(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>
+    /// Applications leave out the prefix of a name, so people do, too. An election wins even if the name itself has a timeline, because
+    /// <c>run --leader a/b</c> also holds <c>a/b</c> for earlier releases.
+    /// </summary>
+    private static async Task<string?> FindFullNameAsync(Invocation invocation, string name, bool isName)
     {
-        foreach (var prefix in Prefixes)
+        foreach (var prefix in !isName ? Prefixes : name.Contains('/', StringComparison.Ordinal) && !HasPrefix(name) ? ["elections/"] : [])
         {
-            if (await HasTimelineAsync(invocation, prefix + name))
+            if (await HasTimelineAsync(invocation, prefix + name) == true)
             {
                 return prefix + name;
             }

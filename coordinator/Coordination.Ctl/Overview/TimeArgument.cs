@@ -8,6 +8,7 @@ internal static class TimeArgument
     private static readonly string[] Dates = ["yyyy-MM-dd ", "yyyy-MM-dd'T'"];
 
     /// <summary>Returns the minute or second that a text names; null if it is no time.</summary>
+    /// <remarks>When clocks go back, a time occurs twice. The result then spans both.</remarks>
     /// <param name="text">The text. Without a date, it is the last such time; without an offset, it is in <paramref name="zone"/>.</param>
     /// <param name="now">The current time.</param>
     /// <param name="zone">The user's time zone.</param>
@@ -20,16 +21,17 @@ internal static class TimeArgument
 
         foreach (var (clock, milliseconds) in new[] { ("H:mm", 60_000), ("H:mm:ss", 1000), ("H:mm:ss.FFFFFFF", 1) })
         {
-            if ((FindToday(text, clock, now, zone) ?? FindDated(text, clock, zone)) is { } start)
+            if ((FindToday(text, clock, now, zone) ?? FindDated(text, clock)) is { } time)
             {
-                return (start, start.AddMilliseconds(milliseconds - 1));
+                var moments = ListMoments(time, zone);
+                return (moments.Min(), moments.Max().AddMilliseconds(milliseconds - 1));
             }
         }
 
         return null;
     }
 
-    private static DateTimeOffset? FindToday(string text, string clock, DateTimeOffset now, TimeZoneInfo zone)
+    private static DateTime? FindToday(string text, string clock, DateTimeOffset now, TimeZoneInfo zone)
     {
         if (!TimeOnly.TryParseExact(text, clock, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
         {
@@ -37,14 +39,16 @@ internal static class TimeArgument
         }
 
         var today = TimeZoneInfo.ConvertTime(now, zone).Date + time.ToTimeSpan();
-        return InZone(InZone(today, zone) > now ? today.AddDays(-1) : today, zone);
+        return ListMoments(today, zone).Min() > now ? today.AddDays(-1) : today;
     }
 
-    private static DateTimeOffset? FindDated(string text, string clock, TimeZoneInfo zone) => DateTime.TryParseExact(
+    private static DateTime? FindDated(string text, string clock) => DateTime.TryParseExact(
         text, [.. Dates.Select(date => $"{date}{clock}K")], CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out var time)
         && time.Year is > 1 and < 9999
-            ? time.Kind == DateTimeKind.Utc ? new DateTimeOffset(time) : InZone(time, zone)
+            ? time
             : null;
 
-    private static DateTimeOffset InZone(DateTime time, TimeZoneInfo zone) => new(time, zone.GetUtcOffset(time));
+    private static DateTimeOffset[] ListMoments(DateTime time, TimeZoneInfo zone) => time.Kind == DateTimeKind.Utc ? [new(time)]
+        : zone.IsAmbiguousTime(time) ? Array.ConvertAll(zone.GetAmbiguousTimeOffsets(time), offset => new DateTimeOffset(time, offset))
+        : [new(time, zone.GetUtcOffset(time))];
 }

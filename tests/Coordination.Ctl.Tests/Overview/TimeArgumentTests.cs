@@ -23,6 +23,23 @@ public sealed class TimeArgumentTests
     }
 
     [Theory]
+    [InlineData("02:30", 60)]
+    [InlineData("2026-10-25 02:30", 60)]
+    [InlineData("2026-10-25 02:30+02:00", 0)]
+    public void A_time_in_the_repeated_hour_spans_both_occurrences(string text, int minutes)
+    {
+        static TimeZoneInfo.TransitionTime Change(int month, int hour) =>
+            TimeZoneInfo.TransitionTime.CreateFixedDateRule(DateTime.MinValue.AddHours(hour), month, day: 25);
+        var summer = TimeZoneInfo.AdjustmentRule.CreateAdjustmentRule(
+            DateTime.MinValue, DateTime.MaxValue.Date, TimeSpan.FromHours(1), Change(3, 2), Change(10, 3));
+        var zone = TimeZoneInfo.CreateCustomTimeZone("middle", TimeSpan.FromHours(1), "middle", "winter", "summer", [summer]);
+
+        var (start, end) = TimeArgument.Find(text, new DateTimeOffset(2026, 10, 25, 9, 0, 0, TimeSpan.Zero), zone)!.Value;
+
+        Assert.Equal(("25 00:30", minutes), ($"{start.UtcDateTime:dd HH:mm}", (int)(end - start).TotalMinutes));
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("3")]
     [InlineData("25:00")]

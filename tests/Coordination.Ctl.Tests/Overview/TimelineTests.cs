@@ -28,6 +28,10 @@ public sealed class TimelineTests
         var before = await ReadAsync(all, "locks/a");
         Assert.Equal(["released", "removed by another client", "expired: its lease was not renewed"], before.Select(static row => row[5]));
         Assert.Equal([before[2]], await ReadAsync(all, "a", "--at", before[2][1]));
+        Assert.Equal(before, await ReadAsync(all, "locks/a/read"));
+        Assert.Equal("released", (await ReadAsync(all, "locks/slash//")).Single()[5]);
+        Assert.Equal("full", (await ReadAsync(all, "shop/run")).Single()[2]);
+        Assert.Equal("earlier", (await ReadAsync(all, "shop/run/")).Single()[2]);
 
         var leader = (await ReadAsync(all, ".cluster")).Last(static row => row[5] == "still leads")[2];
         var killed = leader[^1] - '0';
@@ -56,6 +60,14 @@ public sealed class TimelineTests
                 await client.KeyValues.PutAsync($"locks/a/{lease}", "frozen", new PutOptions { Lease = lease }, Cancelled);
             },
             WaitOptions.Despite<LeaseNotFoundException>());
+
+        var holder = (await client.Leases.GrantAsync(timeToLive, cancellationToken: Cancelled)).Id;
+        foreach (var (name, value) in new[] { ("locks/slash/", ""), ("shop/run", "earlier"), ("elections/shop/run", "full") })
+        {
+            await client.KeyValues.PutAsync($"{name}/{holder}", value, new PutOptions { Lease = holder }, Cancelled);
+        }
+
+        await client.Leases.RevokeAsync(holder, Cancelled);
 
         var runs = 0;
         using var service = new LeaderService(
