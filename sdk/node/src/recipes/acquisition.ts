@@ -131,7 +131,8 @@ export class Acquisition {
     }
 
     if (this.proposal !== undefined && ticket.stage !== "ended") {
-      store.commit([], [put(`${this.#name}.holders/${lease.id.toString(16)}`, describeProcess(), lease.id)]).catch(ignore);
+      const description = put(`${this.#name}.holders/${lease.id.toString(16)}`, describeProcess(), lease.id);
+      position.description = store.commit([], [description]).catch(ignore);
       void followSuccession(position, this.#name);
     }
 

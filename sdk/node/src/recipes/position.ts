@@ -7,6 +7,9 @@ import { Ticket } from "../session/tickets.js";
 import { Condition, createController } from "../signals.js";
 import { now, within } from "../time.js";
 
+/** A leader that ends at once waits this long for its description, so that the timeline names its process. */
+const DESCRIPTION_MS = 250;
+
 /** A key in the queue of a lock or election, with its lease. */
 export class Position {
   readonly ticket: Ticket;
@@ -16,6 +19,8 @@ export class Position {
   onLoss: (() => void) | undefined;
   /** The delay marker that this holder has written. */
   marker: string | undefined;
+  /** The write of a candidate's description. It never rejects. */
+  description: Promise<unknown> | undefined;
   #ended: AbortController | undefined;
   #handover: AbortController | undefined;
   #leaving: Promise<void> | undefined;
@@ -84,6 +89,10 @@ export class Position {
     const { ticket, lease, spareTtlMs, context: { session, leases, store, http } } = this;
     const patienceMs = 2 * http.attemptTimeoutMs;
     let isLate = false;
+    if (this.description && ticket.stage === "holding") {
+      await within(DESCRIPTION_MS, this.description);
+    }
+
     if (this.marker) {
       const deletion = store.commit([isCreatedAt(ticket.key, ticket.token)], [remove(ticket.key), remove(this.marker)]);
       isLate = !(await within(patienceMs, deletion.catch(ignore)));

@@ -102,7 +102,7 @@ class Acquisition:
             raise session.describe_outage(ticket)
         if not self._is_lock and not ticket.end:
             description = put(f"{self._name}.holders/{position.lease.id:x}", describe_process(), position.lease.id)
-            spawn(self._context.store.commit([], description))
+            position.description = spawn(self._context.store.commit([], description))
             spawn(changed.race(Succession(position, self._name).follow(), position.has_ended))
         self._has_waited |= ticket.stage == "waiting"
         if not await changed.until(lambda: ticket.stage != "waiting", self._deadline - now()) and not session.is_connected:

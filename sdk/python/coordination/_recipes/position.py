@@ -2,7 +2,7 @@ import asyncio
 import math
 import threading
 from collections.abc import Awaitable, Callable
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from .._cancellation import Cancellation
 from .._connection.store import is_created_at, remove
@@ -16,6 +16,9 @@ from .._time import now
 from .context import Context
 
 _CHECK_SECONDS = 0.05
+
+# A leader that ends at once waits this long for its description, so that the timeline names its process.
+_DESCRIPTION_SECONDS = 0.25
 
 
 class Owner(NamedTuple):
@@ -55,6 +58,8 @@ class Position:
         self.releasing: asyncio.Task[None] | None = None
         #: The delay marker that this holder has written.
         self.marker: str | None = None
+        #: The write of a candidate's description.
+        self.description: asyncio.Task[Any] | None = None
         self.before_release: list[Awaitable[object]] = []
         self.on_end: Callable[[], None] = lambda: None
         self.leaving: asyncio.Task[None] | None = None
@@ -135,6 +140,8 @@ class Position:
             timer.cancel()
         for step in self.before_release:
             await step
+        if self.description and ticket.stage == "holding":
+            await within(_DESCRIPTION_SECONDS, self.description)
         if self.marker:
             deletion = context.store.commit([is_created_at(ticket.key, ticket.token)], remove(ticket.key), remove(self.marker))
             is_in_time = await within(context.patience, spawn(deletion))
