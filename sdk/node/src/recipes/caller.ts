@@ -6,25 +6,39 @@ let isListening = false;
 
 /** The application's function that calls a method of the client. */
 export class Caller {
-  readonly #function: string | undefined;
+  /** V8 resolves its frames when it is first read. Only a close needs that. */
+  readonly #trace = { stack: [] as NodeJS.CallSite[] };
 
   constructor(method: (...values: never[]) => unknown) {
-    const [trace, { prepareStackTrace }] = [{ stack: [] as NodeJS.CallSite[] }, Error];
-    Reflect.set(Error, "prepareStackTrace", (_: Error, sites: unknown) => sites);
-    Error.captureStackTrace(trace, method);
-    const sites = Array.isArray(trace.stack) ? trace.stack : [];
-    Reflect.set(Error, "prepareStackTrace", prepareStackTrace);
-
-    // Outer functions prove nothing: requests share them, and a timeout ends them while the inner one still works.
-    const site = sites.find((one) => !/^node:|node_modules/.test(one.getFileName() ?? "node:"));
-    this.#function = site && `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
+    withCallSites(() => Error.captureStackTrace(this.#trace, method));
     watchSignalHandlers();
   }
 
   /** Returns whether this call ends the function that made an earlier one. A signal can also wake it while its work still runs. */
   ends(earlier: Caller): boolean {
-    return !handlesSignals() && this.#function !== undefined && this.#function === earlier.#function;
+    const own = this.#findFunction();
+    return !handlesSignals() && own !== undefined && own === earlier.#findFunction();
   }
+
+  /** Outer functions prove nothing: requests share them, and a timeout ends them while the inner one still works. */
+  #findFunction(): string | undefined {
+    const sites = withCallSites(() => this.#trace.stack);
+    const site = Array.isArray(sites) ? sites.find((one) => !/^node:|node_modules/.test(one.getFileName() ?? "node:")) : undefined;
+    return site && `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
+  }
+}
+
+/** Runs a step in which a stack consists of call sites, instead of text. */
+function withCallSites<T>(step: () => T): T {
+  const { prepareStackTrace } = Error;
+  Reflect.set(Error, "prepareStackTrace", keepSites);
+  const result = step();
+  Reflect.set(Error, "prepareStackTrace", prepareStackTrace);
+  return result;
+}
+
+function keepSites(_: Error, sites: unknown): unknown {
+  return sites;
 }
 
 /** Returns whether the program has, or had, a handler for a signal that stops it. */

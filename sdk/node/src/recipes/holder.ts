@@ -14,6 +14,7 @@ const DESCRIBED_AFTER_MS = 1000;
 const host = hostname();
 const processId = randomBytes(6).toString("hex");
 let candidates = 0;
+let described = { at: 0, text: "" };
 
 /** The holder of a lock at the time of a read. It describes its own process, and etcd's clients do not. */
 export interface LockHolder {
@@ -31,8 +32,14 @@ export function nameCandidate(): string {
   return `${host}-${processId}-${++candidates}`;
 }
 
+/** Busy locks need many descriptions in each millisecond. */
 export function describeProcess(): string {
-  return JSON.stringify({ host, process: process.title.slice(0, 256), pid: process.pid, since: new Date().toISOString() });
+  const at = Date.now();
+  if (at !== described.at) {
+    described = { at, text: JSON.stringify({ host, process: process.title.slice(0, 256), pid: process.pid, since: new Date(at) }) };
+  }
+
+  return described.text;
 }
 
 /** Publishes the time of the acquisition, by which the doctor finds stuck locks, and signals work that exceeds its maximum hold time. */

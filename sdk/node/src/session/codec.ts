@@ -41,11 +41,15 @@ export function encodeHello(hello: { token?: string; user?: string; password?: s
   return requests.encode({ hello }).finish();
 }
 
+/** It lists the fields of frequent operations, because a spread is several times slower. */
 export function encode(operations: Operation[]): Uint8Array {
   const converted = operations.map(({ number, acquire, release, renew, grant, revoke, observe, confirm }) => ({
     number,
-    acquire: acquire && { ...acquire, permits: 1, leaseId: toLong(acquire.leaseId), fencingToken: toLong(acquire.fencingToken) },
-    release: release && { ...release, fencingToken: toLong(release.fencingToken) },
+    acquire: acquire && {
+      key: acquire.key, value: acquire.value, leaseId: toLong(acquire.leaseId), queue: acquire.queue, permits: 1,
+      delayMarker: acquire.delayMarker, isTry: acquire.isTry, fencingToken: toLong(acquire.fencingToken), isGranted: acquire.isGranted,
+    },
+    release: release && { acquisition: release.acquisition, key: release.key, fencingToken: toLong(release.fencingToken) },
     renew: renew && { leaseId: toLong(renew.leaseId) },
     grant: grant && { ...grant, leaseId: toLong(grant.leaseId) },
     revoke: revoke && { leaseId: toLong(revoke.leaseId) },
