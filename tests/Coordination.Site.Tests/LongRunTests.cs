@@ -27,6 +27,7 @@ public sealed class LongRunTests
         await using var site = new TestSite(seed, server, hasBuiltInCa: seed % 2 == 1 && !needsOwnCa)
         {
             HasRelays = steps.Any(StepCatalog.NeedsRelays),
+            ComparesTimelines = true,
         };
         foreach (var step in steps)
         {

@@ -60,6 +60,9 @@ internal sealed class TestSite : IAsyncDisposable
     /// <summary>Gets a value that indicates whether the members use relays, which hide that a killed member refuses connections.</summary>
     public bool HasRelays { get; init; }
 
+    /// <summary>Gets a value that indicates whether the timelines must agree with the holders and the faults.</summary>
+    public bool ComparesTimelines { get; init; }
+
     public PeerLinks Links => _links ?? throw new InvalidOperationException("This step needs a site with relays.");
 
     private string FirstServer { get; }
@@ -126,6 +129,7 @@ internal sealed class TestSite : IAsyncDisposable
         if (Machines.TrueForAll(static machine => Build.IsCurrent(machine.Program)))
         {
             await Operator.DoctorFindsNothing();
+            await (ComparesTimelines ? Workload.CheckTimelines() : Task.CompletedTask);
         }
 
         Assert.False(_proxy.HasCrashed || Backups.Worker.HasCrashed, "The proxy or the backup worker has ended.");

@@ -19,6 +19,8 @@ internal sealed class Billing(Journal journal)
 
     public IEnumerable<FencedResource> Resources => [_busy, _long, _election];
 
+    public HoldRecord Record { get; } = new();
+
     /// <summary>Gets the number of holders that have lost their lock or leadership.</summary>
     public int Losses => Volatile.Read(ref _losses);
 
@@ -93,6 +95,7 @@ internal sealed class Billing(Journal journal)
 
     private async Task Hold(FencedResource resource, FencingToken token, Func<bool> isLost, Func<Task> work)
     {
+        var start = DateTime.UtcNow;
         await resource.Enter(token.Value, () => Task.FromResult(isLost()));
         try
         {
@@ -105,7 +108,9 @@ internal sealed class Billing(Journal journal)
         finally
         {
             resource.Leave(token.Value);
-            if (isLost())
+            var hasLost = isLost();
+            Record.Add(resource.Name, token.Value, start, hasLost);
+            if (hasLost)
             {
                 journal.Note($"the holder {token.Value} has lost {resource.Name}");
                 Interlocked.Increment(ref _losses);

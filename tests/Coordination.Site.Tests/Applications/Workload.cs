@@ -117,6 +117,15 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
         await LeasedKeys.Check(Root);
     }
 
+    /// <summary>Checks that the timelines agree with the holders, and explain the ends of the crashing processes.</summary>
+    public async Task CheckTimelines()
+    {
+        journal.Note($"the timelines agree with {await _billing.Record.Check(cluster)} holds");
+        await Wait.While(async () =>
+            (await History.Read(cluster, "locks/data/crashed")).Entries.Find(static entry => entry.End.Length > 0) is var last
+            && last?.Reason == "expired" ? null : $"the last crashed process is recorded as {last}");
+    }
+
     public async ValueTask DisposeAsync()
     {
         await (_mixed?.DisposeAsync() ?? ValueTask.CompletedTask);

@@ -17,6 +17,10 @@ internal static class PartialFailures
         await Task.WhenAll(site.Operator.DoctorSays($"The disk of {machine.Name} is stalled"), OutlastLeases(site));
     });
 
+    /// <summary>A disk that also blocks the leader's loop keeps it from handing over.</summary>
+    public static Task HangDiskOfLeader(TestSite site, string calls) =>
+        History.Explains(site, leader => HangDisk(site, leader, calls), "handed over: this member has a stalled disk", "expired");
+
     public static Task SlowDownDisks(TestSite site) => KeepsLeaderDuring(site, async () =>
     {
         await using var delay = new SyncDelay(site.Folder);

@@ -8,20 +8,20 @@ internal static class StepCatalog
     public static IReadOnlyDictionary<string, Func<TestSite, Task>> All { get; } = new SortedDictionary<string, Func<TestSite, Task>>(
         StringComparer.Ordinal)
     {
-        ["kill-leader"] = async static site => await Faults.Kill(site, await site.Cluster.Leader()),
+        ["kill-leader"] = static site =>
+            History.Explains(site, leader => Faults.Kill(site, leader), site.HasRelays ? "expired" : "crashed"),
         ["kill-one"] = static site => Faults.Kill(site, site.AnyMachine()),
         ["kill-all"] = Faults.KillAll,
-        ["freeze-leader"] = async static site => await Faults.Freeze(site, await site.Cluster.Leader()),
+        ["freeze-leader"] = static site => History.Explains(site, leader => Faults.Freeze(site, leader), "expired"),
         ["freeze-one"] = static site => Faults.Freeze(site, site.AnyMachine()),
         ["freeze-all"] = Faults.FreezeAll,
         ["full-disk"] = static site => Faults.FillDisks(site, [site.AnyMachine()]),
         ["full-disks"] = static site => Faults.FillDisks(site, site.Machines),
         ["failing-application"] = Faults.FailApplication,
         ["silent-resolver"] = Faults.SilenceResolver,
-        ["hung-disk-leader"] = async static site => await PartialFailures.HangDisk(site, await site.Cluster.Leader(), SyncDelay.Syncs),
+        ["hung-disk-leader"] = static site => PartialFailures.HangDiskOfLeader(site, SyncDelay.Syncs),
         ["hung-disk-one"] = static site => PartialFailures.HangDisk(site, site.AnyMachine(), SyncDelay.Syncs),
-        ["hung-network-disk"] = async static site =>
-            await PartialFailures.HangDisk(site, await site.Cluster.Leader(), SyncDelay.NetworkDiskCalls),
+        ["hung-network-disk"] = static site => PartialFailures.HangDiskOfLeader(site, SyncDelay.NetworkDiskCalls),
         ["slow-disks"] = PartialFailures.SlowDownDisks,
         ["cut-link"] = PartialFailures.CutLink,
         ["slow-links"] = PartialFailures.SlowDownLinks,

@@ -15,6 +15,9 @@ internal sealed class FencedResource
     /// <summary>Gets the number of holders.</summary>
     public int Holders => _holders.Count;
 
+    /// <summary>Gets the worker of each token.</summary>
+    public IReadOnlyDictionary<long, int> Holds => _holders;
+
     /// <summary>Records a new holder.</summary>
     public void Hold(WorkerLine line) =>
         Assert.True(_holders.TryAdd(line.Token, line.Worker), $"Token {line.Token} was given to {_holders[line.Token]} and {line.Worker}.");

@@ -5,7 +5,7 @@ namespace Coordination.Recipes.Tests.Locks.Torture;
 
 /// <summary>
 /// Processes compete for one lock. A seed decides which of them is paused until others have held the lock, and which member of the cluster
-/// is killed and restarted. The output of the processes and the writes in the store are checked.
+/// is killed and restarted. The output of the processes, the writes in the store and the lock's timeline are checked.
 /// </summary>
 internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisitions, Action<string> report)
 {
@@ -16,7 +16,7 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
     private readonly Random _random = new(seed);
     private readonly FencedResource _resource = new();
     private readonly List<WorkerLine> _acknowledged = [];
-    private int _stale;
+    private readonly HashSet<long> _stale = [];
     private int _upgraded;
 
     /// <summary>Gets the folder of the release that the members begin with. Its client and etcdctl then take part. Null for none.</summary>
@@ -71,8 +71,22 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
         await writes.FollowTo(begun + 1, _acknowledged.Max(line => line.Token), Cancelled);
         Assert.All(_acknowledged, line => Assert.True(writes.Has(line), $"An acknowledged write of {line} is missing."));
         report($"Seed {seed}: {_resource.Holders} acquisitions, {pauses} pauses, {kills} kills; {_acknowledged.Count} guarded writes, "
-            + $"{_stale} refused by the store, {_resource.Refused} by the fenced resource.");
+            + $"{_stale.Count} refused by the store, {_resource.Refused} by the fenced resource.");
+        if (EarlierRelease is null)
+        {
+            await CompareTimeline(workers);
+        }
     }
+
+    private Task CompareTimeline(LockWorker[] workers) => Eventually.FindsNoProblem(async () =>
+    {
+        var recorded = await RecordedHolds.Read(cluster.Urls[0], Cancelled);
+        var difference = _resource.Holds
+            .Select(hold => recorded.FindDifference(hold.Key, workers[hold.Value].ProcessId, _stale.Contains(hold.Key)))
+            .FirstOrDefault(static found => found is not null);
+        report(difference ?? $"The timeline has all holds, and {recorded.Expired} expiries.");
+        return difference;
+    });
 
     private LockWorker StartWorker(int number)
     {
@@ -167,7 +181,7 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
                 _acknowledged.Add(line);
                 break;
             case 'S':
-                _stale++;
+                _stale.Add(line.Token);
                 break;
         }
     }

@@ -17,10 +17,13 @@ internal sealed class LockWorker : IAsyncDisposable
     private LockWorker(int number, Process process)
     {
         Number = number;
+        ProcessId = process.Id;
         _process = process;
     }
 
     public int Number { get; }
+
+    public int ProcessId { get; }
 
     public static LockWorker Start(int number, string[] command, IReadOnlyList<string> endpoints, ChannelWriter<WorkerLine> lines)
     {
