@@ -16,7 +16,7 @@ internal sealed class RecordedHolds
 
     public int Expired => _entries.Count(static entry => entry.Reason == "expired");
 
-    /// <summary>Reads all pages. Only one member is down at a time, so there is no gap.</summary>
+    /// <summary>Reads the whole timeline. A gap fails the test, because two members were always running.</summary>
     public static async Task<RecordedHolds> Read(string url, CancellationToken cancellationToken)
     {
         using var http = new HttpClient { BaseAddress = new Uri(url) };
