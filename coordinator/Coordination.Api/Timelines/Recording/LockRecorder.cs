@@ -25,7 +25,7 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
     {
         var value = key.Value.Span;
         var queue = RecordedKeys.FindQueue(key.Key, key.Lease);
-        if (queue.EndsWith(RecordedKeys.Holders))
+        if (queue.EndsWith(RecordedKeys.Holders) && !queue.StartsWith("locks/"u8))
         {
             var process = holders.Read(value, user, key.Lease);
             _described.Set(key.Lease, process);

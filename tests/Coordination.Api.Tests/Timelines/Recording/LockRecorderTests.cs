@@ -104,6 +104,14 @@ public sealed class LockRecorderTests
     }
 
     [Fact]
+    public void A_lock_can_have_the_suffix_of_an_elections_descriptions()
+    {
+        _replica.Enter("locks/card.holders", 1);
+
+        Assert.Equal(["p1 7 on web: still held"], _replica.Describe("locks/card.holders"));
+    }
+
+    [Fact]
     public void A_further_holder_of_a_semaphore_counts_when_it_says_so()
     {
         _replica.Enter(Name, 1);
