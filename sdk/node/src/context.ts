@@ -35,7 +35,7 @@ export class Context {
   /** Warns before the process can end. `process.emitWarning` needs another tick. */
   readonly warnNow: (message: string) => void;
   readonly closing = createController();
-  /** Holders describe themselves one at a time, so that a burst of locks delays no other call. */
+  /** Holders describe themselves and ask about losses one at a time, so that a burst of locks delays no other call. */
   readonly descriptions = new Semaphore(1);
   #keepAlive: NodeJS.Timeout | undefined;
   #retained = 0;

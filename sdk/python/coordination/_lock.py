@@ -93,7 +93,7 @@ class BaseLock:
         if self._position.overdue:
             raise LockLostError(self._position.overdue)
         if self._position.loss or not (self.remaining or self._position.leaving):
-            raise LockLostError(self._position.loss or f"this process no longer holds {self.key}")
+            raise self._position.loss or LockLostError(f"this process no longer holds {self.key}")
 
     def _check_can_start(self) -> None:
         self._check_held()

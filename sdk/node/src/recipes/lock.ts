@@ -5,6 +5,7 @@ import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
 import { watchChildren } from "./children.js";
 import { type Job, Jobs } from "./jobs.js";
+import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
 
 const RELEASED = new CoordinationError("the lock was released");
@@ -50,6 +51,7 @@ export class Lock implements AsyncDisposable {
   #stop: AbortController | undefined;
   #stopped: { reason: unknown } | undefined;
   #releasing: Promise<void> | undefined;
+  #explaining: Promise<void> | undefined;
 
   /** @internal */
   constructor(position: Position, onEnd: () => void) {
@@ -156,12 +158,17 @@ export class Lock implements AsyncDisposable {
     }
 
     await this.position.leave();
+    if (this.#explaining) {
+      await this.#explaining;
+    }
+
     this.#onEnd();
   }
 
   #lose(): void {
     const loss = (this.loss = new LockLostError(this.position.loss));
     this.stop(loss);
+    this.#explaining = explainLoss(this.position, loss);
 
     // A callback that throws must not interrupt the session, or the other callbacks.
     this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => callback(loss)));

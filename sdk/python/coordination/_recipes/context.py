@@ -30,5 +30,5 @@ class Context:
         self.http = Http(settings.endpoints, settings.attempt_timeout, settings.request_timeout)
         self.store, self.watcher, self.session = Store(self.http), Watcher(self.http), Session(self.http)
         self.leases = LeasePool(self.http, self.session, settings.session_directory)
-        #: Holders describe themselves one at a time, so that a burst of locks delays no other call.
+        #: Holders describe themselves and ask about losses one at a time, so that a burst of locks delays no other call.
         self.descriptions = asyncio.Lock()

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from .._cancellation import Cancellation
 from .._connection.store import is_created_at, remove
-from .._errors import log
+from .._errors import LockLostError, log
 from .._jobs import Jobs
 from .._session.leases import Ending, Lease
 from .._session.messages import Acquire
@@ -14,6 +14,7 @@ from .._session.tickets import Ticket
 from .._tasks import Condition, spawn, within
 from .._time import now
 from .context import Context
+from .loss import explain_loss
 
 _CHECK_SECONDS = 0.05
 
@@ -40,8 +41,8 @@ class Position:
         self.context, self.lease = context, lease
         self.ticket = Ticket(acquire["key"], lease.ttl, acquire)
         self.changed = Condition()
-        #: The reason why it may no longer be in the queue.
-        self.loss: str | None = None
+        #: Says why it may no longer be in the queue.
+        self.loss: LockLostError | None = None
         #: Says that it has exceeded its maximum hold time.
         self.overdue: str | None = None
         #: They end with the hold.
@@ -65,6 +66,7 @@ class Position:
         self.leaving: asyncio.Task[None] | None = None
         self._queue, self._spare_ttl = acquire["queue"], spare_ttl
         self._has_warned = False
+        self._explaining: asyncio.Task[None] | None = None
         self.ticket.on_change = lease.on_end = self.check
 
     def has_ended(self) -> bool:
@@ -93,7 +95,9 @@ class Position:
     def lose(self, reason: str) -> None:
         """Stops the renewals. The key stays until it expires or its owner leaves, because work may still run."""
         if not self.has_ended():
-            self.loss = reason
+            self.loss = LockLostError(reason)
+            if self.jobs.state != "waiting":
+                self._explaining = spawn(explain_loss(self.context, self.ticket, self.lease, self.loss))
             self.context.session.change().drop(self.lease)
             self.context.session.change().tickets.forget(self.ticket)
             self.stop()
@@ -152,4 +156,6 @@ class Position:
             context.leases.add_spare(self.lease, self._spare_ttl, self._queue)
         else:
             await within(context.patience if is_in_time else 0, context.leases.revoke(self.lease))
+        if self._explaining:
+            await within(math.inf, self._explaining)
         self.on_end()

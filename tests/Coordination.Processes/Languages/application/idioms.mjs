@@ -14,7 +14,8 @@ const warnings = [];
 const client = new Client({ endpoints, stopTimeoutMs: 200, onWarning: (warning) => warnings.push(warning.message) });
 const other = new Client({ endpoints });
 const stopped = (lock) => lock.signal.aborted || once(lock.signal, "abort");
-const remove = (lock) => fetch(`${endpoints.split(",")[0]}/v3/kv/deleterange`, { method: "POST", body: `{"key":"${btoa(lock.key)}"}` });
+const remove = ({ key }) =>
+  fetch(`${endpoints.split(",")[0]}/v3/kv/deleterange`, { method: "POST", body: `{"key":"${Buffer.from(key).toString("base64")}"}` });
 
 /** Asserts that a call keeps the lock until `finish` ends its work. */
 async function assertHeldUntil(call, finish) {
@@ -331,7 +332,9 @@ await {
     balancer.stdin.end();
   },
   async loss() {
-    await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);
+    const removal = client.withLock(`${name}/ä &?`, (lock) => remove(lock).then(() => stopped(lock)));
+    await rejects(removal, { name: "LockLostError", message: /was removed \(removed by another client\)$/ });
+    match(warnings[0], /^lost locks.* with the token \d+ \(removed by another client\)$/);
     const leaveChild = (lock) => {
       lock.track(spawn("cat", { stdio: ["pipe", "ignore", "ignore"] })).on("spawn", function () {
         lock.onLost(() => this.stdin.end());
@@ -345,7 +348,7 @@ await {
   async leader() {
     const rounds = [() => JSON.parse(""), (leadership) => remove(leadership).then(() => stopped(leadership)), () => "done"];
     await client.runAsLeader(name, (leadership) => rounds.shift()(leadership));
-    deepEqual([rounds.length, warnings.length, await other.leader(name)], [0, 2, null]);
+    deepEqual([rounds.length, warnings.length, await other.leader(name)], [0, 3, null]);
   },
   async reasons() {
     const read = async (timeline, count) => {
@@ -373,7 +376,7 @@ await {
     const block = (lock) => {
       while (!lock.isLost);
     };
-    await rejects(client.withLock(name, block, { ttlMs: 5000 }), LockLostError);
+    await rejects(client.withLock(name, block, { ttlMs: 5000 }), /\(expired: its lease was not renewed\)$/);
     deepEqual(await read(`locks/${name}`, 3), ["crashed", "released", "expired"]);
   },
   async cancellations() {

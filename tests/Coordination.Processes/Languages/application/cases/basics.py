@@ -19,7 +19,8 @@ from .common import client, endpoints, name, other, raises, remove
 
 
 def case_loss():
-    raises(LockLostError, "was removed", client.with_lock, name, lambda lock: remove(lock).wait_lost())
+    reason = r"was removed \(removed by another client\)$"
+    raises(LockLostError, reason, client.with_lock, f"{name}/ä &?", lambda lock: remove(lock).wait_lost())
     raises(ZeroDivisionError, "zero", client.with_lock, name, lambda _: 1 / 0)
     assert client.with_lock(name, lambda _: 7) == 7
 
