@@ -76,6 +76,11 @@ internal static class ElectCommand
         await Task.Delay(Timeout.Infinite, end.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
         if (!stop.IsCancellationRequested)
         {
+            if (leadership.IsLost)
+            {
+                log.Write($"the leadership was lost ({await leadership.FindLossReasonAsync()})");
+            }
+
             throw new CommandException(
                 ExitCode.Error, leadership.IsLost ? "elect: session expired" : "elect: the leadership was handed over");
         }

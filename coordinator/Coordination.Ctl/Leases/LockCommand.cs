@@ -29,7 +29,7 @@ internal static class LockCommand
             await using var handle = await BlockingKeys.ExplainAsync(
                 invocation.Client.Root, parsed[0], log, () => mutex.AcquireAsync(signals.Stopping));
             return parsed.Count == 1
-                ? await HoldAsync(invocation, handle, signals.Stopping)
+                ? await HoldAsync(invocation, handle, log, signals.Stopping)
                 : await LockedProgram.RunAsync([.. parsed.Arguments.Skip(1)], handle, signals.Stopping);
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
@@ -40,7 +40,7 @@ internal static class LockCommand
         }
     }
 
-    private static async Task<int> HoldAsync(Invocation invocation, LockHandle handle, CancellationToken stop)
+    private static async Task<int> HoldAsync(Invocation invocation, LockHandle handle, RunLog log, CancellationToken stop)
     {
         var key = ByteString.CopyFrom(handle.Key.Bytes.Span);
         var held = await invocation.Connection.CallAsync(
@@ -55,6 +55,13 @@ internal static class LockCommand
         invocation.Output.Write(KeyReplies.Of(held, invocation.Output.IsHex));
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, handle.LostToken);
         await Task.Delay(Timeout.Infinite, end.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
-        return stop.IsCancellationRequested ? ExitCode.Success : throw new CommandException(ExitCode.Error, "session expired");
+        if (stop.IsCancellationRequested)
+        {
+            return ExitCode.Success;
+        }
+
+        // Scripts expect the error of etcdctl, so the reason has its own line.
+        log.Write($"the lock was lost ({await handle.FindLossReasonAsync()})");
+        throw new CommandException(ExitCode.Error, "session expired");
     }
 }

@@ -42,7 +42,7 @@ internal static class LockedProgram
             if (handle.IsLost)
             {
                 var effect = hasExited ? "possibly before the program ended" : "so the program was killed";
-                throw new CommandException(ExitCode.Error, $"the lock was lost, {effect}");
+                throw new CommandException(ExitCode.Error, $"the lock was lost ({await handle.FindLossReasonAsync()}), {effect}");
             }
         }
 

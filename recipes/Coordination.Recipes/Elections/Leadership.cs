@@ -104,7 +104,7 @@ public sealed class Leadership : ILeadership
         return result.Succeeded
             ? result
             : throw new LockLostException(
-                $"This process is not the leader any more ({await _handle.FindLossReasonAsync().ConfigureAwait(false)}); its token was "
+                $"This process is not the leader any more ({await FindLossReasonAsync().ConfigureAwait(false)}); its token was "
                 + $"{FencingToken}. Nothing was written.");
     }
 
@@ -140,6 +140,9 @@ public sealed class Leadership : ILeadership
             await _included.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    /// <inheritdoc cref="LossReasons.FindAsync"/>
+    internal Task<string> FindLossReasonAsync() => _handle.FindLossReasonAsync();
 
     /// <summary>Sets the reason that the resignation gives for the timeline. It has no effect with the caller's session.</summary>
     internal void Explain(RevocationReason reason) => _candidacy?.Session.Reason = reason;

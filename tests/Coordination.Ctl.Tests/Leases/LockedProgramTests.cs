@@ -21,7 +21,7 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
 
         await client.KeyValues.DeleteRangeAsync(KeyRange.Prefix("lost/"), cancellationToken: Token);
 
-        await run.Prints("the lock was lost");
+        await run.Prints("the lock was lost (removed by another client), so the program was killed");
         await ExpectNoWorker();
         Assert.Equal(1, await run.Exits());
     }
