@@ -18,6 +18,7 @@ internal sealed class LeaseEndNotes(LocalPartition partition, ClusterMembers mem
             "failed" => Ending.Failed,
             "crashed" => Ending.Crashed,
             "expired" => Ending.Expired,
+            "removed" => Ending.Removed,
             _ => null,
         };
         if (ending is null || !members.CanMarkLeaseEnds() || partition.Replica.LacksEntries || partition.Replica.IsAnyDiskFull())

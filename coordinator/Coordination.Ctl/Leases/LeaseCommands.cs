@@ -48,7 +48,7 @@ internal static class LeaseCommands
         try
         {
             var response = await invocation.Connection.CallAsync(
-                (server, call) => server.Leases.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease }, call));
+                (server, call) => server.Leases.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease, Reason = "removed" }, call));
             invocation.Output.Write(new Reply(output => output.Line($"lease {lease:x16} revoked"))
             {
                 Message = response,

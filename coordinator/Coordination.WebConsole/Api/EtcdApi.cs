@@ -131,7 +131,7 @@ internal sealed class EtcdApi(HttpApi http)
         "lease/timetolive", new JsonObject { ["ID"] = Text(id), ["keys"] = true },
         ApiJson.Default.LeaseTimeToLiveResponse, cancellationToken);
 
-    public Task RevokeLeaseAsync(long id) => ChangeAsync("lease/revoke", new JsonObject { ["ID"] = Text(id) });
+    public Task RevokeLeaseAsync(long id) => ChangeAsync("lease/revoke", new JsonObject { ["ID"] = Text(id), ["reason"] = "removed" });
 
     /// <summary>Returns whether the cluster has users.</summary>
     public async Task<bool> HasUsersAsync()
