@@ -12,6 +12,9 @@ internal interface IWorkloadSource
     /// <summary>Lists the elections that the user may read, and that have enough abnormal endings to be reported.</summary>
     Task<IReadOnlyList<UnstableElection>> ListUnstableElectionsAsync();
 
+    /// <summary>Lists the prefixes that the user may read, for a user who may not read all keys.</summary>
+    Task<IReadOnlyList<string>> ListReadablePrefixesAsync();
+
     /// <summary>Reads the first keys with a prefix.</summary>
     Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit);
 }

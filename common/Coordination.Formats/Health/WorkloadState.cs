@@ -68,7 +68,7 @@ internal sealed record WorkloadState
             HasServices = services.IsCompletedSuccessfully,
             Jobs = GroupJobs(await TakeAsync(jobs, "jobs", gaps).ConfigureAwait(false), gaps),
             DeadLetters = await TakeAsync(queues, "queues", gaps).ConfigureAwait(false),
-            Locks = GroupLocks(await TakeAsync(locks, "locks", gaps).ConfigureAwait(false), gaps),
+            Locks = GroupLocks(await TakeAsync(ReadLocksAsync(source, locks, gaps), "locks", gaps).ConfigureAwait(false), gaps),
         };
         var own = ReadReports(await TakeAsync(reports, "proxies", gaps).ConfigureAwait(false), ReportPrefix);
         var earlier = ReadReports(await TakeAsync(summaries, "proxies", []).ConfigureAwait(false), SummaryPrefix);
@@ -134,6 +134,28 @@ internal sealed record WorkloadState
         {
             gaps.Add((gap.Message, part));
             return [];
+        }
+    }
+
+    /// <summary>An application may read only its own locks, and these can be stuck, too.</summary>
+    private static async Task<IReadOnlyList<StoredKey>> ReadLocksAsync(
+        IWorkloadSource source, Task<IReadOnlyList<StoredKey>> all, List<(string, string)> gaps)
+    {
+        try
+        {
+            return await all.ConfigureAwait(false);
+        }
+        catch (NotCheckedException gap) when (gap.Message == NotCheckedException.NoPermission)
+        {
+            var own = ReadablePrefixes.Below(ContendedLock.Prefix, await source.ListReadablePrefixesAsync().ConfigureAwait(false));
+            List<StoredKey> keys = [];
+            foreach (var prefix in own.TakeWhile(_ => keys.Count < LockKeysMax))
+            {
+                keys.AddRange(await source.ReadAsync(prefix, LockKeysMax - keys.Count).ConfigureAwait(false));
+            }
+
+            gaps.Add((gap.Message, own.Count > 0 ? "the locks of others" : "locks"));
+            return keys;
         }
     }
 

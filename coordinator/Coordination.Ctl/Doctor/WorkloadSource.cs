@@ -1,7 +1,6 @@
 using Coordination.Ctl.Connections;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
-using Google.Protobuf;
 using Grpc.Core;
 
 namespace Coordination.Ctl.Doctor;
@@ -36,14 +35,12 @@ internal sealed class WorkloadSource(Connection connection, ServerEndpoint serve
         return [.. found.Names.Select(static one => new UnstableElection(one.Name, one.Abnormal, one.Failed, one.LastAbnormal))];
     }
 
+    public Task<IReadOnlyList<string>> ListReadablePrefixesAsync() => Access.OwnPermissions.ListReadablePrefixesAsync(connection);
+
     public async Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit)
     {
-        var request = new RangeRequest
-        {
-            Key = ByteString.CopyFromUtf8(prefix),
-            RangeEnd = ByteString.CopyFromUtf8($"{prefix[..^1]}{(char)(prefix[^1] + 1)}"),
-            Limit = limit,
-        };
+        var (first, end) = Keys.KeyArguments.Range([prefix], isPrefix: true);
+        var request = new RangeRequest { Key = first, RangeEnd = end, Limit = limit };
         return
         [
             .. (await CallAsync((calls, call) => new KV.KVClient(calls.Calls).RangeAsync(request, call))).Kvs.Select(static key =>

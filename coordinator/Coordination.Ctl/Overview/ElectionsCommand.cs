@@ -32,7 +32,7 @@ internal static class ElectionsCommand
         }
 
         var prefix = invocation.Parsed.Count > 0 ? invocation.Parsed[0] : "elections/";
-        var keys = await StoredKeys.ReadAsync(invocation, prefix);
+        var keys = await StoredKeys.ReadPermittedAsync(invocation, prefix);
         keys = invocation.Parsed.Count > 0 ? keys : [.. keys, .. await StoredKeys.ReadOtherQueuesAsync(invocation, elections: true)];
         var listing = new Listing("election", "state", "proposal", "host", "process", "pid", "since", "lease", "priority");
         foreach (var waiter in Waiter.Group(keys, hasProposals: true).SelectMany(static queue => queue))

@@ -24,7 +24,7 @@ internal static class JobsCommand
     {
         var name = invocation.Parsed.Count > 0 ? invocation.Parsed[0] : null;
         await ChangeAsync(invocation, name);
-        var keys = await StoredKeys.ReadAsync(invocation, name is null ? JobRun.Prefix : $"{JobRun.Prefix}{name}/");
+        var keys = await StoredKeys.ReadPermittedAsync(invocation, name is null ? JobRun.Prefix : $"{JobRun.Prefix}{name}/");
         var listing = new Listing("job", "time", "state", "started", "ended", "host", "process", "pid", "error", "note");
         foreach (var job in StoredJob.Group(keys))
         {

@@ -18,7 +18,7 @@ internal static class LocksCommand
     private static async Task<int> RunAsync(Invocation invocation)
     {
         var prefix = invocation.Parsed.Count > 0 ? invocation.Parsed[0] : "locks/";
-        var keys = await StoredKeys.ReadAsync(invocation, prefix);
+        var keys = await StoredKeys.ReadPermittedAsync(invocation, prefix);
         keys = invocation.Parsed.Count > 0 ? keys : [.. keys, .. await StoredKeys.ReadOtherQueuesAsync(invocation, elections: false)];
         var listing = new Listing("lock", "state", "host", "process", "pid", "since", "lease");
         foreach (var waiter in Waiter.Group(keys, hasProposals: false).SelectMany(static queue => queue))

@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Coordination.Ctl.Access;
 using Coordination.Ctl.CommandLine;
 using Coordination.Recipes;
 
@@ -14,6 +15,26 @@ internal static class StoredKeys
 
     public static async Task<IReadOnlyList<StoredKey>> ReadAsync(Invocation invocation, string prefix) =>
         ToStored(await invocation.Client.KeyValues.GetRangeAsync(KeyRange.Prefix(prefix)));
+
+    /// <summary>Reads the keys with a prefix, or those of them that the user may read.</summary>
+    public static async Task<IReadOnlyList<StoredKey>> ReadPermittedAsync(Invocation invocation, string prefix)
+    {
+        try
+        {
+            return await ReadAsync(invocation, prefix);
+        }
+        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        {
+            var own = ReadablePrefixes.Below(prefix, await OwnPermissions.ListReadablePrefixesAsync(invocation.Connection));
+            if (own.Count == 0)
+            {
+                throw;
+            }
+
+            await Console.Error.WriteLineAsync("Warning: this list has only the names that the user may read");
+            return [.. (await Task.WhenAll(own.Select(one => ReadAsync(invocation, one)))).SelectMany(static keys => keys)];
+        }
+    }
 
     /// <summary>Reads the locks or the elections whose names do not begin with the usual prefixes, as far as the limits allow.</summary>
     public static async Task<IReadOnlyList<StoredKey>> ReadOtherQueuesAsync(Invocation invocation, bool elections)

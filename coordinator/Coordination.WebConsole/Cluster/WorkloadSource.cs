@@ -37,6 +37,9 @@ internal sealed class WorkloadSource(HttpApi http, EtcdApi etcd, RecipeApi recip
         return [.. found.Names.Select(static one => new UnstableElection(one.Name, one.Abnormal, one.Failed, one.LastAbnormal))];
     }
 
+    public Task<IReadOnlyList<string>> ListReadablePrefixesAsync() =>
+        Task.FromResult<IReadOnlyList<string>>([.. session.Readable.Where(static one => one.IsPrefix).Select(static one => one.Name)]);
+
     public async Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit)
     {
         if (!session.CanRead(KeyRange.Prefix(prefix)))
@@ -56,7 +59,7 @@ internal sealed class WorkloadSource(HttpApi http, EtcdApi etcd, RecipeApi recip
 
         var found = await CallAsync(token => etcd.RangeAsync(KeyRange.Prefix(prefix), limit, cancellationToken: token));
         IReadOnlyList<StoredKey> keys = [.. found.Kvs.Select(static key => key.ToStored())];
-        if (prefix is JobRun.Prefix or ContendedLock.Prefix)
+        if (prefix == JobRun.Prefix || prefix.StartsWith(ContendedLock.Prefix, StringComparison.Ordinal))
         {
             _largeReads[prefix] = (keys, Environment.TickCount64);
         }

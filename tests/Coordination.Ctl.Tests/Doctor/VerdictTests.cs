@@ -48,6 +48,36 @@ public sealed class VerdictTests(SharedServer server) : IClassFixture<SharedServ
         Assert.Contains("Job mail failed in its last run. No space left.", report, StringComparison.Ordinal);
         Assert.Contains(
             "Not checked, because the user may not read them: services, queues, locks, proxies.", report, StringComparison.Ordinal);
+        await ExpectOwnLocks();
+    }
+
+    /// <summary>A user who may read some locks sees those that are stuck, and removes a holder under that name.</summary>
+    private async Task ExpectOwnLocks()
+    {
+        const string Stuck =
+            """{"host":"web","pid":1,"since":"2026-01-31T00:00:00Z","acquired":"2026-01-31T00:00:00Z","maxHoldSeconds":1}""";
+        string[] leases = [await GrantLease(), await GrantLease()];
+        foreach (var prefix in new[] { "locks/own", "locks/own/" })
+        {
+            await RunAs("root", "role", "grant-permission", "jobs", "readwrite", "--prefix=true", prefix);
+        }
+
+        await RunAs("root", "put", $"locks/other/{leases[0]}", Stuck, $"--lease={leases[0]}");
+        await RunAs("ada", "put", $"locks/own/{leases[1]}", Stuck, $"--lease={leases[1]}");
+        var waiter = await GrantLease();
+        await RunAs("ada", "put", $"locks/own/{waiter}", """{"since":"2026-01-31T00:00:01Z"}""", $"--lease={waiter}");
+
+        var report = (await CtlProgram.Try(CtlProgram.Path, server.Url, ["doctor", "--observe=100ms", "--user=ada:secret"])).Output;
+        Assert.Contains("locks/own", report, StringComparison.Ordinal);
+        Assert.Contains("services, queues, the locks of others, proxies.", report, StringComparison.Ordinal);
+        Assert.Matches("^locks/own\theld.*\nlocks/own\twaiting.*\n$", await RunAs("ada", "locks"));
+
+        await RunAs("ada", "lease", "revoke", leases[1]);
+        Assert.Contains("removed by ada", await RunAs("ada", "history", "locks/own"), StringComparison.Ordinal);
+
+        async Task<string> GrantLease() => (await RunAs("root", "lease", "grant", "600")).Split(' ')[1].TrimStart('0');
+
+        Task<string> RunAs(string user, params string[] command) => CtlProgram.Run(server.Url, [.. command, $"--user={user}:secret"]);
     }
 
     private async Task Agree(double count, params string[] causes)

@@ -165,6 +165,8 @@ public sealed class WorkloadTests
 
         public Task<IReadOnlyList<UnstableElection>> ListUnstableElectionsAsync() => Task.FromResult<IReadOnlyList<UnstableElection>>([]);
 
+        public Task<IReadOnlyList<string>> ListReadablePrefixesAsync() => Task.FromResult<IReadOnlyList<string>>([]);
+
         public Task<IReadOnlyList<StoredKey>> ReadAsync(string prefix, int limit) => Task.FromResult<IReadOnlyList<StoredKey>>(
         [
             .. keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)).Take(limit)
