@@ -71,7 +71,8 @@ internal sealed class NameTimeline(string name)
     /// <param name="fromRevision">The first token to summarize. Earlier ones of its block are included.</param>
     /// <param name="until">The time before which the holds must have ended.</param>
     /// <param name="window">The length of the window.</param>
-    public void Summarize(long fromRevision, long until, long window)
+    /// <param name="changed">Receives the revisions of the summaries that have grown.</param>
+    public void Summarize(long fromRevision, long until, long window, HashSet<long>? changed = null)
     {
         var (from, last) = (FindPosition(fromRevision), _records.FindLastIndex(record => record.IsRoutine && record.End <= until));
         var first = last > from ? _records.FindIndex(from, static record => record.IsRoutine) : last;
@@ -83,7 +84,7 @@ internal sealed class NameTimeline(string name)
         var (oldest, newest) = (_records[first], _records[last]);
         var tokens = (double)(newest.Revision - oldest.FirstRevision) * window / Math.Max(1000, newest.End - oldest.Start);
         var level = BitOperations.Log2((ulong)Math.Clamp(tokens, 1, 1L << 40));
-        SummarizeBlocks(FindPosition(oldest.Revision >> level << level), last, level, window * WindowsMax);
+        SummarizeBlocks(FindPosition(oldest.Revision >> level << level), last, level, window * WindowsMax, changed);
     }
 
     /// <summary>Removes the records that meet a condition.</summary>
@@ -162,7 +163,7 @@ internal sealed class NameTimeline(string name)
         return true;
     }
 
-    private void SummarizeBlocks(int first, int last, int level, long durationMax)
+    private void SummarizeBlocks(int first, int last, int level, long durationMax, HashSet<long>? changed)
     {
         // It goes backwards and packs the remaining records towards the end, because a summary has the position of its last hold.
         Dictionary<string, int> summaries = new(StringComparer.Ordinal);
@@ -177,6 +178,7 @@ internal sealed class NameTimeline(string name)
                     && summary.End - record.Start <= durationMax)
                 {
                     _records[later] = summary.Include(record);
+                    changed?.Add(summary.Revision);
                     _recordBytes -= record.SizeBytes;
                     continue;
                 }

@@ -13,8 +13,8 @@ internal sealed class TimelineStore(TimelineOptions options)
     private const int BusyHolds = 5;
     private const int BusyRecords = 32;
 
-    /// <summary>The number of holds at which a busy name does not wait for the tick.</summary>
-    private const int UnsummarizedMax = 256;
+    /// <summary>The number of holds at which a busy name does not wait for the tick, so that few records outlive a collection.</summary>
+    private const int UnsummarizedMax = BusyRecords;
 
     private const long BusyWindowMilliseconds = 10_000;
     private const long ExpiryIntervalMilliseconds = 3_600_000;
@@ -176,7 +176,7 @@ internal sealed class TimelineStore(TimelineOptions options)
     private void Summarize(NameTimeline timeline, long fromRevision)
     {
         SizeBytes -= timeline.SizeBytes;
-        timeline.Summarize(fromRevision, long.MaxValue, BusyWindowMilliseconds);
+        timeline.Summarize(fromRevision, long.MaxValue, BusyWindowMilliseconds, _unsaved.GetValueOrDefault(timeline));
         SizeBytes += timeline.SizeBytes;
     }
 

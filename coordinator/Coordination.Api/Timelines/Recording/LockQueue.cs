@@ -14,7 +14,16 @@ internal sealed class LockQueue(string name)
 
     public Claim? Find(long lease) => _claims.Find(claim => claim.Lease == lease);
 
-    public void Add(Claim claim) => _claims.Insert(_claims.FindLastIndex(other => other.Token <= claim.Token) + 1, claim);
+    public void Add(Claim claim)
+    {
+        var position = _claims.Count;
+        while (position > 0 && _claims[position - 1].Token > claim.Token)
+        {
+            position--;
+        }
+
+        _claims.Insert(position, claim);
+    }
 
     public Claim? Remove(long token, long lease)
     {

@@ -12,9 +12,13 @@ namespace Coordination.Api.Timelines.Recording;
 internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, EndCauses causes)
 {
     private const int DescriptionsKept = 256;
+    private const int EmptiedKept = 256;
 
     private readonly Dictionary<string, LockQueue> _queues = new(StringComparer.Ordinal);
     private readonly List<LockQueue> _changed = [];
+
+    /// <summary>The queues that were empty recently. They stay for a while, because a busy lock is empty after each hold.</summary>
+    private readonly HashSet<LockQueue> _emptied = [];
 
     /// <summary>The descriptions of candidates, which can precede the candidates' keys.</summary>
     private readonly RecentValues<Holder> _described = new(DescriptionsKept);
@@ -70,10 +74,23 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
         foreach (var queue in _changed)
         {
             queue.Promote(writer);
-            _ = queue.IsEmpty && _queues.Remove(queue.Name);
+            if (queue.IsEmpty)
+            {
+                queue.Successor = null;
+                _emptied.Add(queue);
+            }
         }
 
         _changed.Clear();
+        if (_emptied.Count > EmptiedKept)
+        {
+            foreach (var queue in _emptied)
+            {
+                _ = queue.IsEmpty && _queues.Remove(queue.Name);
+            }
+
+            _emptied.Clear();
+        }
     }
 
     private void Enter(ReadOnlySpan<byte> name, KeyValue key, Holder holder, bool isReader, bool isScan)
@@ -140,6 +157,6 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
             _queues[created] = queue = new LockQueue(created);
         }
 
-        return queue;
+        return creates || queue is { IsEmpty: false } ? queue : null;
     }
 }

@@ -136,4 +136,32 @@ public sealed class LockRecorderTests
         Assert.Equal("first", _replica.Read("elections/a").Entries[^1].Value);
         Assert.Empty(_replica.Describe("elections/a.holders"));
     }
+
+    [Fact]
+    public void A_handover_ends_with_the_last_candidate()
+    {
+        var first = _replica.Enter("elections/a", 1);
+        _replica.Put("elections/a.succession/handover", """{"to":"2","accepted":true}""", 9);
+        _replica.Release("elections/a", 1, first);
+        _replica.Put("elections/a.succession/handover", """{"to":"4","accepted":true}""", 9);
+        _replica.Release("elections/a", 3, _replica.Enter("elections/a", 3));
+
+        Assert.Equal(["p1 7 on web: handed over", "p3 7 on web: released"], _replica.Describe("elections/a"));
+    }
+
+    [Fact]
+    public void A_lock_that_was_free_and_is_held_again_outlasts_many_one_time_names()
+    {
+        _replica.Release(Name, 1, _replica.Enter(Name, 1));
+        var token = _replica.Enter(Name, 2);
+        for (var order = 0; order < 300; order++)
+        {
+            _replica.Release($"locks/order/{order}", 3, _replica.Enter($"locks/order/{order}", 3));
+            _replica.Record();
+        }
+
+        _replica.Release(Name, 2, token);
+
+        Assert.Equal(["p1 7 on web: released", "p2 7 on web: released"], _replica.Describe(Name));
+    }
 }
