@@ -66,13 +66,20 @@ internal sealed class LoadSession : IDisposable
     {
         foreach (var workload in Workloads)
         {
-            var repetitions = workload.IsLong ? 1 : Options.Repetitions;
-            for (var repetition = 1; repetition <= repetitions; repetition++)
+            if (workload.NeedsLaunch)
             {
-                foreach (var target in Targets)
-                {
-                    Measure(workload, target, repetition, cancellation);
-                }
+                Repeat(workload, Targets, cancellation);
+                continue;
+            }
+
+            List<KeptTarget> kept = [.. Targets.Select(static target => new KeptTarget(target))];
+            try
+            {
+                Repeat(workload, kept.FindAll(target => WarmUp(workload, target, cancellation)), cancellation);
+            }
+            finally
+            {
+                kept.ForEach(static target => target.Dispose());
             }
         }
     }
@@ -83,14 +90,49 @@ internal sealed class LoadSession : IDisposable
         Directory.Delete(_dataDirectory, recursive: true);
     }
 
-    private void Measure(IWorkload workload, IServerTarget target, int repetition, CancellationToken cancellation)
+    /// <summary>Runs a workload until the server is warm. Returns false if it fails.</summary>
+    private bool WarmUp(IWorkload workload, KeptTarget target, CancellationToken cancellation)
     {
-        var what = FormattableString.Invariant($"{workload.Name} on {target.Name}, repetition {repetition}");
+        for (var round = 1; round <= CompilerTime.RoundsMax; round++)
+        {
+            var compiler = new CompilerTime(target.Pids);
+            if (TryRun(workload, target, $"warm-up {round}", cancellation) is null)
+            {
+                return false;
+            }
+
+            // The first round starts the processes.
+            if (round > 1 && compiler.IsWarm())
+            {
+                break;
+            }
+        }
+
+        return true;
+    }
+
+    private void Repeat(IWorkload workload, IReadOnlyList<IServerTarget> targets, CancellationToken cancellation)
+    {
+        for (var repetition = 1; repetition <= (workload.IsLong ? 1 : Options.Repetitions); repetition++)
+        {
+            foreach (var target in targets)
+            {
+                if (TryRun(workload, target, $"repetition {repetition}", cancellation) is { } figures)
+                {
+                    _measurements.Add(new Measurement(workload.Name, target.Name, repetition, figures));
+                }
+            }
+        }
+    }
+
+    private Dictionary<Measure, double>? TryRun(IWorkload workload, IServerTarget target, string step, CancellationToken cancellation)
+    {
+        var what = $"{workload.Name} on {target.Name}, {step}";
         try
         {
             var figures = workload.Run(target, Options, cancellation);
-            _measurements.Add(new Measurement(workload.Name, target.Name, repetition, figures));
             Console.Error.WriteLine($"{what}: {string.Join(", ", FigureFormat.Describe(figures))}");
+            return figures;
         }
         catch (LoadException) when (cancellation.IsCancellationRequested)
         {
@@ -102,6 +144,8 @@ internal sealed class LoadSession : IDisposable
             _failures.Add($"{what}: {failed.Message}");
             Console.Error.WriteLine($"{what}: FAILED: {failed.Message}");
         }
+
+        return null;
     }
 
     private bool IsWanted(IWorkload workload) => Options.Workloads.Count > 0

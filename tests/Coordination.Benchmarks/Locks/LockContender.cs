@@ -5,6 +5,8 @@ namespace Coordination.Benchmarks.Locks;
 /// <summary>One store of the comparison: its servers, its callers and its figures.</summary>
 internal sealed class LockContender(string store) : IAsyncDisposable
 {
+    private static readonly TimeSpan WarmUpRound = TimeSpan.FromSeconds(3);
+
     private readonly List<LockCallers> _processes = [];
 
     public string Store => store;
@@ -16,16 +18,19 @@ internal sealed class LockContender(string store) : IAsyncDisposable
     /// <summary>Starts the processes of a row. Then .NET and Java compile the hot code, and busy clients find the leader.</summary>
     public async Task WarmUpAsync(LockRow row, CancellationToken cancellation)
     {
-        var seconds = (_processes.Count == 0 ? 30 : _processes.Count < row.Processes ? 15 : 5) * (store == LockServers.ZooKeeper ? 2 : 1);
+        // Java's compiler is not observed, so it gets a fixed time.
+        var roundsMin = store != LockServers.ZooKeeper ? 2 : _processes.Count == 0 ? 20 : _processes.Count < row.Processes ? 10 : 3;
         while (_processes.Count < row.Processes)
         {
             _processes.Add(new LockCallers(Servers.DescribeCallers(isOneOfMany: _processes.Count > 0)));
         }
 
         Figures[row] = [];
-        for (var run = 0; run < LockServers.Members; run++)
+        for (var (round, isWarm) = (0, false); round < roundsMin || (!isWarm && round < CompilerTime.RoundsMax); round++)
         {
-            await RunAsync(row, TimeSpan.FromSeconds(seconds) / LockServers.Members, run, cancellation);
+            var compiler = new CompilerTime([.. Servers.ListPids(), .. _processes.Select(static process => process.Id)]);
+            await RunAsync(row, WarmUpRound, round, cancellation);
+            isWarm = compiler.IsWarm();
         }
     }
 

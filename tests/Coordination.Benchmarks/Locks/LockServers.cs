@@ -87,13 +87,14 @@ internal sealed class LockServers(string store) : IAsyncDisposable
             Environment = { ["DOTNET_TieredCompilation"] = isOneOfMany ? "0" : "1" },
         };
 
+    public IEnumerable<int> ListPids() => _cluster?.Pids ?? _processes.SelectMany(
+        static server => ProcessTree.Of(server.FindId() ?? throw new LoadException($"a server has ended: {server.Output}")));
+
     public async Task<LockCost> ReadCostAsync(CancellationToken cancellation)
     {
         var members = await Task.WhenAll(_metrics.Select(address => MemberMetrics.ReadAsync(address, cancellation)));
-        var ids = _cluster?.Pids ?? _processes.SelectMany(
-            static server => ProcessTree.Of(server.FindId() ?? throw new LoadException($"a server has ended: {server.Output}")));
         return new LockCost(
-            ProcessUsage.ReadCpuSeconds(ids), Sum("coordination_allocated_bytes_total"), Sum("coordination_thread_pool_items_total"),
+            ProcessUsage.ReadCpuSeconds(ListPids()), Sum("coordination_allocated_bytes_total"), Sum("coordination_thread_pool_items_total"),
             Sum("etcd_server_proposals_committed_total") / Members);
 
         double Sum(string name) => members.Sum(metrics => metrics.GetValueOrDefault(name));

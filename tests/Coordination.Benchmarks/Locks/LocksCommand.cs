@@ -74,19 +74,21 @@ internal static class LocksCommand
         foreach (var contender in contenders)
         {
             Console.WriteLine(
-                $"\n| {contender.Store} | Acquisitions/s | / {peer.Store} | p99 in ms | CPU in µs, servers + callers "
-                + "| Allocated kB, servers + callers | Log entries | Pool hops |\n|---|--:|--:|--:|--:|--:|--:|--:|");
+                $"\n| {contender.Store} | Acquisitions/s | / {peer.Store} | / the first | p99 in ms | CPU in µs, servers + callers "
+                + "| Allocated kB, servers + callers | Log entries | Pool hops |\n|---|--:|--:|--:|--:|--:|--:|--:|--:|");
             foreach (var (row, runs) in contender.Figures)
             {
-                var ratio = Median(runs.Zip(peer.Figures[row], static (own, theirs) => own.Rate / theirs.Rate));
                 Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"| {row.Name} | {Of(run => run.Rate):N0} | {ratio:F2} | {Of(run => run.P99Milliseconds):N1} "
+                    $"| {row.Name} | {Of(run => run.Rate):N0} | {To(peer):F2} | {To(contenders[0]):F2} "
+                    + $"| {Of(run => run.P99Milliseconds):N1} "
                     + $"| {Of(run => run.Servers.CpuSeconds) * 1e6:N0} + {Of(run => run.Callers.CpuSeconds) * 1e6:N0} "
                     + $"| {Of(run => run.Servers.AllocatedBytes) / 1e3:N1} + {Of(run => run.Callers.AllocatedBytes) / 1e3:N1} "
                     + $"| {Of(run => run.Servers.LogEntries):F2} | {Of(run => run.Servers.PoolItems):F1} |"));
 
                 double Of(Func<LockFigure, double> figure) => Median(runs.Select(figure));
+
+                double To(LockContender other) => Median(runs.Zip(other.Figures[row], static (own, theirs) => own.Rate / theirs.Rate));
             }
         }
     }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Coordination.Benchmarks.Load.Options;
 
-/// <summary>The options of a load run. The figures in docs/reference/benchmarks.md use the defaults.</summary>
+/// <summary>The options of a load run.</summary>
 internal sealed record LoadOptions
 {
     /// <summary>Gets the names of the servers to start in turn: etcd, coordinator.</summary>

@@ -33,8 +33,9 @@ internal static class LoadUsage
 
         output.WriteLine("""
 
-            Servers are started on loopback with free ports and empty folders, one at a time, anew for every measurement, and ended
-            with their data removed. Prints Markdown tables on standard output, progress on standard error. The exit code is 0 if
+            Servers are started on loopback with free ports and empty folders, anew for every workload, and ended with their data
+            removed. The first runs are discarded, until .NET has finished optimizing the server's code.
+            Prints Markdown tables on standard output, progress on standard error. The exit code is 0 if
             everything was measured without a single failed operation, 1 if not, 2 if the command line was wrong, 130 if interrupted.
             """);
     }

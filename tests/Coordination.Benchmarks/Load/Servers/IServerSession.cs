@@ -14,6 +14,9 @@ internal interface IServerSession : IDisposable
     /// <summary>Gets the process ids of all nodes. Empty if they are unknown.</summary>
     IReadOnlyList<int> Pids { get; }
 
+    /// <summary>Gets a value that indicates whether an earlier repetition has filled the store.</summary>
+    bool IsFilled => false;
+
     /// <summary>
     /// Prepares a filled store for a measurement. Servers that this session started are restarted with their data. Otherwise, many previous
     /// writes would influence the reads: in etcd 3.4, every read copies a buffer that grew during the writes, and takes three to six times

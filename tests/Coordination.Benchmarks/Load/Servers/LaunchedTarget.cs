@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Coordination.Benchmarks.Load.Servers;
 
 /// <summary>
-/// A server program that is started for every measurement, as a cluster of processes on loopback. The program must accept etcd's options,
+/// A server program that is started for every session, as a cluster of processes on loopback. The program must accept etcd's options,
 /// so that the same command line starts etcd and the coordinator.
 /// </summary>
 internal sealed class LaunchedTarget(string name, string program, int nodes, string dataDirectory, ServerSecurity security) : IServerTarget

@@ -25,7 +25,7 @@ internal sealed class UnaryWorkload(string name, string description, Func<LoadOp
     public Dictionary<Measure, double> Run(IServerTarget target, LoadOptions options, CancellationToken cancellation)
     {
         using var session = target.Open(cancellation);
-        if (KeysBefore(options) is > 0 and var keys)
+        if (KeysBefore(options) is > 0 and var keys && !session.IsFilled)
         {
             using (var fill = new LoadRun(session, options.Connections, cancellation))
             {
