@@ -1,3 +1,4 @@
+using Coordination.Benchmarks.Chart;
 using Coordination.Benchmarks.ClientPort;
 using Coordination.Benchmarks.Copies;
 using Coordination.Benchmarks.Discovery;
@@ -56,6 +57,7 @@ return args switch
     ["authority"] => await AuthorityBenchmark.RunAsync(),
     ["state", .. var rest] => StateBenchmark.Run(rest),
     ["allocations", .. var rest] => await AllocationSamples.RunAsync(rest),
+    ["chart"] => ChartCommand.Run(),
     _ => Usage(),
 };
 
@@ -69,6 +71,6 @@ static int Usage()
         + "partitions COORDINATOR | recipes COORDINATOR | locks COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
         + "leaders PROXY COORDINATOR | rollouts simulated | rollouts PROXY COORDINATOR | bad-instance PROXY COORDINATOR [fault] | "
         + "grains COORDINATOR | web COORDINATOR | shop | site COORDINATOR [part] | discovery COORDINATOR | console COORDINATOR | "
-        + "sessions COORDINATOR | timelines COORDINATOR | scale COORDINATOR [options] | allocations PID SECONDS");
+        + "sessions COORDINATOR | timelines COORDINATOR | scale COORDINATOR [options] | allocations PID SECONDS | chart");
     return 2;
 }
