@@ -47,9 +47,15 @@ internal static class EndpointCommands
         }
 
         invocation.Output.Write(EndpointReplies.Health(results));
-        return results.TrueForAll(result => result.Error.Length == 0)
-            ? ExitCode.Success
-            : throw new CommandException(ExitCode.Error, "unhealthy cluster");
+        var healthy = results.Count(static result => result.Error.Length == 0);
+        if (healthy == results.Count)
+        {
+            return ExitCode.Success;
+        }
+
+        // Scripts expect the error of etcdctl, although a majority can be healthy.
+        await Console.Error.WriteLineAsync($"Healthy endpoints: {healthy} of {results.Count}.");
+        throw new CommandException(ExitCode.Error, "unhealthy cluster");
     }
 
     private static async Task<(string Name, TimeSpan Took, string Error)> CheckAsync(Connection connection, ServerEndpoint server)
@@ -62,6 +68,11 @@ internal static class EndpointCommands
         }
         catch (RpcException failure) when (failure.Status.Detail != PermissionDenied)
         {
+            if (failure.Status.DebugException is UnreachableServerException reason)
+            {
+                await Console.Error.WriteLineAsync($"{server.Name} does not respond ({reason.Message}).");
+            }
+
             return (server.Name, Stopwatch.GetElapsedTime(start), ErrorText.Of(failure));
         }
         catch (RpcException)
