@@ -119,6 +119,26 @@ internal sealed class Connection : IDisposable
     public Task<T> OpenAsync<T>(Func<Endpoint, Metadata, Task<T>> open, CancellationToken cancellationToken) =>
         RetryAsync(only: null, async server => await open(server.Calls, await SignInAsync(server, cancellationToken)), cancellationToken);
 
+    /// <summary>Opens a stream on a server that responds within the command's timeout. The stream itself can last longer.</summary>
+    /// <param name="open">Opens the stream.</param>
+    public async Task<T> OpenAsync<T>(Func<Endpoint, Metadata, Task<T>> open)
+    {
+        using var limit = new CancellationTokenSource(Timeout);
+        return await RetryAsync(only: null, async server => await open(server.Calls, await SignInInTimeAsync(server)), limit.Token);
+
+        async Task<Metadata> SignInInTimeAsync(ServerEndpoint server)
+        {
+            try
+            {
+                return await SignInAsync(server, limit.Token);
+            }
+            catch (Exception error) when (error is RpcException or OperationCanceledException && limit.IsCancellationRequested)
+            {
+                throw new RpcException(new Status(StatusCode.DeadlineExceeded, ErrorText.TimedOut, error));
+            }
+        }
+    }
+
     /// <summary>Returns headers that make a member without a leader end a stream, if there are other servers to try.</summary>
     public Metadata RequireLeader(Metadata headers) => Servers.Count > 1 ? [.. headers, NeedsLeader] : headers;
 

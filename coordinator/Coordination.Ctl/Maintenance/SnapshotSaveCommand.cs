@@ -47,7 +47,7 @@ internal static class SnapshotSaveCommand
             long length;
             await using (var file = PrivateFile.Create(partial))
             {
-                await connection.OpenAsync((server, headers) => ReceiveAsync(server.Maintenance, headers, file), CancellationToken.None);
+                await connection.OpenAsync((server, headers) => ReceiveAsync(server.Maintenance, headers, file));
                 file.Flush(flushToDisk: true);
                 length = file.Length;
             }
@@ -66,9 +66,16 @@ internal static class SnapshotSaveCommand
             var reason = failure is DirectoryNotFoundException ? $"open {partial}: no such file or directory" : failure.Message;
             throw new CommandException(ExitCode.Interrupted, $"could not open {partial} ({reason})");
         }
-        catch (RpcException error)
+        catch (RpcException error) when (error.Status.DebugException is not UnreachableServerException)
         {
             throw new CommandException(ExitCode.Interrupted, ErrorText.Of(error));
+        }
+        finally
+        {
+            if (File.Exists(partial))
+            {
+                File.Delete(partial);
+            }
         }
     }
 

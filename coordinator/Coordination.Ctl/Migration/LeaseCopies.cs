@@ -59,7 +59,7 @@ internal sealed class LeaseCopies(Connection source, Connection target)
         ];
         if (due.Length > 0)
         {
-            await target.OpenAsync((server, headers) => RenewAsync(server.Leases, headers, due, now), CancellationToken.None);
+            await target.OpenAsync((server, headers) => RenewAsync(server.Leases, headers, due, now));
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class ChangeRecorder(BackupArchive archive, Connection connectio
         }
 
         // The watches use the server that has just responded. If one breaks, the whole attempt fails, because the file has a part of it.
-        (var server, var headers) = await connection.OpenAsync(static (server, headers) => Task.FromResult((server, headers)), default);
+        (var server, var headers) = await connection.OpenAsync(static (server, headers) => Task.FromResult((server, headers)));
         using var scratch = new ScratchFolder();
         var path = scratch.NewPath();
         using (var changes = new ChangeFile(path, position.File))
