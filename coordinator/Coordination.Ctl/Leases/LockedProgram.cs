@@ -27,6 +27,9 @@ internal static class LockedProgram
             ["ETCD_LOCK_KEY"] = handle.Key.ToString(),
             ["ETCD_LOCK_REV"] = $"{handle.FencingToken.Value}",
         });
+
+        // If coordctl is killed, the lock expires, so the work must not continue.
+        await using IAsyncDisposable? tied = OperatingSystem.IsLinux() ? new TiedProcesses(tree!, program.Id) : null;
         if (OperatingSystem.IsLinux())
         {
             signals.Attach(program.Id);

@@ -64,6 +64,20 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
     }
 
     [Fact]
+    public async Task The_program_and_its_descendants_end_with_a_killed_coordctl()
+    {
+        await using var run = Run("killed", $"exec 9>{_lockFile}; flock 9; (sleep 600 &); setsid sleep 600 & echo holds; wait");
+        await run.Prints("holds");
+
+        // Three processes have a pipe with two ends, whose flags include O_ASYNC.
+        string[] count = ["-c", $"[ $(cat /proc/{run.Id}/fdinfo/* | grep -c '^flags:.*2000[01]$') = 6 ]"];
+        await Eventually.Holds(async () => (await ProgramRun.Of("sh", count, TimeSpan.FromMinutes(1), Token)).ExitCode == 0);
+        run.Send(Signal.Killed);
+
+        await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
+    }
+
+    [Fact]
     public async Task A_lost_lock_kills_an_orphan()
     {
         await using var client = new CoordinationClient(server.Url);

@@ -65,25 +65,12 @@ internal static class GuardProcess
         return kill(0, SIGKILL);
     }
 
-    /// <summary>
-    /// When one end of a pipe is closed, the kernel sends the signal for asynchronous I/O to the owner of the other end. This process holds
-    /// both ends, and they are closed in any order when it ends.
-    /// </summary>
     private static bool TryKillAtExit(int group, List<(int Group, int[] Pipe)> guarded)
     {
         guarded.RemoveAll(TryRelease);
-        var ends = new int[2];
-        if (pipe(ends) != 0)
+        if (ExitPipe.TryOpen(-group) is not { } ends)
         {
             return false;
-        }
-
-        foreach (var end in ends)
-        {
-            // Fails only if the program has ended already.
-            _ = fcntl(end, F_SETOWN, -group);
-            _ = fcntl(end, F_SETSIG, SIGKILL);
-            _ = fcntl(end, F_SETFL, O_ASYNC);
         }
 
         guarded.Add((group, ends));
@@ -98,8 +85,7 @@ internal static class GuardProcess
             return false;
         }
 
-        Array.ForEach(guarded.Pipe, static end => _ = fcntl(end, F_SETFL, 0));
-        Array.ForEach(guarded.Pipe, static end => _ = close(end));
+        ExitPipe.Close(guarded.Pipe);
         return true;
     }
 
