@@ -12,15 +12,26 @@ namespace Coordination.Ctl.Leases;
 /// </summary>
 internal static class LockedProgram
 {
+    /// <summary>The exit code after SIGKILL.</summary>
+    private const int Killed = 137;
+
     /// <summary>A signal to the whole process group can end the program before the signal handler of coordctl runs.</summary>
     private static readonly TimeSpan SignalDelayMax = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns when the program has ended normally, or was stopped with all its descendants.</summary>
     /// <exception cref="CommandException">The program has failed, or the lock was lost.</exception>
-    public static async Task<int> RunAsync(IReadOnlyList<string> command, LockHandle handle, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(
+        IReadOnlyList<string> command, LockHandle handle, TimeSpan timeToLive, CancellationToken cancellationToken)
     {
         using var signals = new LockSignals();
+        await using var guard = OperatingSystem.IsLinux() ? new LockGuard(handle, timeToLive) : null;
+        await (OperatingSystem.IsLinux() ? guard!.StartAsync() : Task.CompletedTask);
         cancellationToken.ThrowIfCancellationRequested();
+        if (IsLost())
+        {
+            throw await DescribeLossAsync(handle, "so the program was not started");
+        }
+
         var tree = OperatingSystem.IsLinux() ? ProcessTree.AdoptOrphans() : null;
         using var program = ExecutedProgram.Start(command, new Dictionary<string, string>
         {
@@ -28,29 +39,33 @@ internal static class LockedProgram
             ["ETCD_LOCK_REV"] = $"{handle.FencingToken.Value}",
         });
 
-        // If coordctl is killed, the lock expires, so the work must not continue.
-        await using IAsyncDisposable? tied = OperatingSystem.IsLinux() ? new TiedProcesses(tree!, program.Id) : null;
         if (OperatingSystem.IsLinux())
         {
+            await guard!.AddAsync(program.Id);
             signals.Attach(program.Id);
         }
 
         await Task.WhenAny(program.WaitForExitAsync(handle.LostToken), signals.Stopping);
-        var hasExited = program.HasExited;
-        if (!hasExited || handle.IsLost || (OperatingSystem.IsLinux() && await HasAbandonedWorkAsync(program, tree!, signals)))
+        if (!program.HasExited || IsLost() || (OperatingSystem.IsLinux() && await HasAbandonedWorkAsync(program, tree!, signals)))
         {
-            await (OperatingSystem.IsLinux() ? StopAsync(tree!, handle) : Task.CompletedTask);
+            var hasEnded = program.HasExited && program.ExitCode != Killed;
+            await (OperatingSystem.IsLinux() ? StopAsync(tree!, IsLost) : Task.CompletedTask);
             program.Kill(entireProcessTree: true);
             await program.WaitForExitAsync(CancellationToken.None);
-            if (handle.IsLost)
+            if (IsLost())
             {
-                var effect = hasExited ? "possibly before the program ended" : "so the program was killed";
-                throw new CommandException(ExitCode.Error, $"the lock was lost ({await handle.FindLossReasonAsync()}), {effect}");
+                throw await DescribeLossAsync(handle, hasEnded ? "possibly before the program ended" : "so the program was killed");
             }
         }
 
         return program.ExitCode == 0 ? ExitCode.Success : throw new CommandException(ExitCode.Error, $"exit status {program.ExitCode}");
+
+        // A late renewal can save the lease after the guard's deadline.
+        bool IsLost() => handle.IsLost || (OperatingSystem.IsLinux() && guard!.IsExpired);
     }
+
+    private static async Task<CommandException> DescribeLossAsync(LockHandle handle, string effect) => new(
+        ExitCode.Error, $"the lock was lost ({(handle.IsLost ? await handle.FindLossReasonAsync() : "renewed too late")}), {effect}");
 
     /// <summary>Returns whether a signal has ended the program, and descendants of the program are still running.</summary>
     [SupportedOSPlatform("linux")]
@@ -60,11 +75,11 @@ internal static class LockedProgram
             || await Task.WhenAny(signals.Received, Task.Delay(SignalDelayMax)) == signals.Received);
 
     [SupportedOSPlatform("linux")]
-    private static async Task StopAsync(ProcessTree tree, LockHandle handle)
+    private static async Task StopAsync(ProcessTree tree, Func<bool> isLost)
     {
-        if (!handle.IsLost && tree.Send(Libc.SIGTERM))
+        if (!isLost() && tree.Send(Libc.SIGTERM))
         {
-            await ProcessTree.WaitWhileAsync(() => !handle.IsLost && tree.Read().Count > 0, OwnedWork.StopTimeout);
+            await ProcessTree.WaitWhileAsync(() => !isLost() && tree.Read().Count > 0, OwnedWork.StopTimeout);
         }
 
         await ProcessTree.KillAsync(() => tree.Send(Libc.SIGKILL));

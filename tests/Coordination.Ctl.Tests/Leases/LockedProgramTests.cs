@@ -7,6 +7,13 @@ namespace Coordination.Ctl.Tests.Leases;
 
 public sealed class LockedProgramTests(SharedServer server) : IClassFixture<SharedServer>, IDisposable
 {
+    /// <summary>Prints the id of the guard process.</summary>
+    private const string PrintGuard = "for child in $(cat /proc/$PPID/task/*/children); do "
+        + "grep -qxz __guard /proc/$child/cmdline && guard=$child; done; echo guard $guard";
+
+    /// <summary>The guard has a pipe for itself and for each process. The flags of both ends include O_ASYNC.</summary>
+    private const string CountPipeEnds = "cat /proc/$guard/fdinfo/* | grep -c '^flags:.*2000[01]$'";
+
     private readonly string _lockFile = Path.GetTempFileName();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -63,18 +70,49 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await ExpectNoWorker();
     }
 
-    [Fact]
-    public async Task The_program_and_its_descendants_end_with_a_killed_coordctl()
+    [Theory]
+    [InlineData("killed", false)]
+    [InlineData("both-killed", true)]
+    public async Task The_program_and_its_descendants_end_with_a_killed_coordctl(string name, bool killsGuard)
     {
-        await using var run = Run("killed", $"exec 9>{_lockFile}; flock 9; (sleep 600 &); setsid sleep 600 & echo holds; wait");
-        await run.Prints("holds");
+        await using var run = Run(name, $"exec 9>{_lockFile}; flock 9; (sleep 600 &); setsid sleep 600 & {PrintGuard}; wait");
+        var guard = (int)(await run.PrintsNumbers("guard "))[0];
 
-        // Three processes have a pipe with two ends, whose flags include O_ASYNC.
-        string[] count = ["-c", $"[ $(cat /proc/{run.Id}/fdinfo/* | grep -c '^flags:.*2000[01]$') = 6 ]"];
+        string[] count = ["-c", $"guard={guard}; [ $({CountPipeEnds}) = 8 ]"];
         await Eventually.Holds(async () => (await ProgramRun.Of("sh", count, TimeSpan.FromMinutes(1), Token)).ExitCode == 0);
+        Signal.Send(guard, killsGuard ? Signal.Stop : Signal.Continue);
         run.Send(Signal.Killed);
+        if (killsGuard)
+        {
+            Signal.Send(guard, Signal.Killed);
+        }
 
         await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
+    }
+
+    [Theory]
+    [InlineData("frozen", "kill -STOP $PPID; while :; do sleep 600 & sleep 0.2; done")]
+    [InlineData("all-frozen", $"until [ $({CountPipeEnds}) -ge 4 ]; do sleep 0.05; done; kill -STOP $guard $PPID; exec sleep 600")]
+    public async Task The_program_of_a_frozen_coordctl_is_gone_before_the_next_holder_starts(string name, string script)
+    {
+        await using var client = new CoordinationClient(server.Url);
+        await using var run = Run(name, $"exec 9>{_lockFile}; flock 9; {PrintGuard}; {script}", seconds: 5);
+        await run.Prints("guard ");
+
+        await using var next = await new DistributedMutex(client.Root, name).AcquireAsync(Token);
+
+        await ExpectNoWorker();
+        run.Send(Signal.Continue);
+        await run.Prints("so the program was killed");
+        Assert.Equal(1, await run.Exits());
+    }
+
+    [Fact]
+    public async Task A_program_can_run_for_longer_than_the_TTL()
+    {
+        await using var run = Run("long", "sleep 7", seconds: 5);
+
+        Assert.Equal(0, await run.Exits());
     }
 
     [Fact]
@@ -178,11 +216,12 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         $"sh -c 'trap \"{onTermination}\" TERM; exec 9>{_lockFile}; flock 9; echo holds; {Script.Idle}'";
 
     /// <summary>Starts coordctl in a new process group, without a terminal.</summary>
-    private RunningProgram Run(string name, string script, string launcher = "") => new(
+    private RunningProgram Run(string name, string script, string launcher = "", int seconds = 600) => new(
         "sh",
         [
             "-c", $"exec setsid env --default-signal=HUP,QUIT {launcher} \"$@\" </dev/null", "sh",
-            CtlProgram.Path, $"--endpoints={server.Url}", .. CtlProgram.Patience, "lock", "--ttl=600", name, "--", "sh", "-c", script,
+            CtlProgram.Path, $"--endpoints={server.Url}", .. CtlProgram.Patience, "lock", $"--ttl={seconds}", name, "--",
+            "sh", "-c", script,
         ]);
 
     private Task<ProgramRun> ExpectNoWorker() => ProgramRun.Expect("flock", ["-n", _lockFile, "true"], TimeSpan.FromMinutes(1), Token);

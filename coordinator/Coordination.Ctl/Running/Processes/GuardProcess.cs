@@ -1,14 +1,16 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using static Coordination.Ctl.Running.Processes.Libc;
 
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// The process group leader of a program. When the guard exits, the kernel kills the whole group. The guard exits when coordctl closes its
-/// input or dies, and a kernel timer kills it at the deadline. The deadline therefore holds even if the guard and coordctl are frozen.
+/// The guard of a program. When it exits, the kernel kills the program's process groups, or for <c>coordctl lock</c> the descendants of
+/// coordctl. The guard exits when coordctl closes its input or dies, and a kernel timer kills it at the deadline. The deadline therefore
+/// holds even if the guard and coordctl are frozen.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal static class GuardProcess
@@ -16,17 +18,26 @@ internal static class GuardProcess
     /// <summary>The argument that makes coordctl a guard.</summary>
     public const string Argument = "__guard";
 
+    /// <summary>The second argument of a guard whose program stays in the process group of coordctl.</summary>
+    public const string DescendantsArgument = "descendants";
+
+    /// <summary>The deadline that ends a guard of descendants without killing them.</summary>
+    public const long Dismissal = -1;
+
     private const long NanosecondsPerSecond = 1_000_000_000;
+
+    /// <summary>The time after the deadline in which a guard of descendants can find the newest ones.</summary>
+    private const long LastScanNanoseconds = 25_000_000;
 
     /// <summary>
     /// Reads commands, and acknowledges each with one byte. A command is two 64-bit numbers: the deadline in nanoseconds since boot, and an
-    /// additional process group to kill. 0 leaves a value unchanged.
+    /// additional process group or descendant to kill. 0 leaves a value unchanged.
     /// </summary>
-    public static int Run()
+    public static int Run(bool guardsDescendants)
     {
         if (!Console.IsInputRedirected || getpgrp() != Environment.ProcessId)
         {
-            Console.Error.WriteLine($"Error: only 'coordctl run' can use {Argument}");
+            Console.Error.WriteLine($"Error: only coordctl itself can use {Argument}");
             return ExitCode.BadArguments;
         }
 
@@ -35,6 +46,8 @@ internal static class GuardProcess
 
         // A struct sigevent: a value of 8 bytes, the signal, and zeros for SIGEV_SIGNAL.
         Check(timer_create(CLOCK_BOOTTIME, [0, 0, SIGKILL, .. new int[OpaqueLength]], out var timer));
+        using var tied = guardsDescendants ? new TiedProcesses(new ProcessTree(getppid())) : null;
+        using var lastScan = tied is null ? null : new Timer(_ => Exit(tied));
         using var input = Console.OpenStandardInput();
         using var output = Console.OpenStandardOutput();
         Span<long> order = stackalloc long[2];
@@ -43,12 +56,24 @@ internal static class GuardProcess
         {
             while (input.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == bytes.Length)
             {
-                if (order[0] != 0)
+                if (order[0] == Dismissal)
                 {
-                    Check(timer_settime(timer, TIMER_ABSTIME, [0, 0, order[0] / NanosecondsPerSecond, order[0] % NanosecondsPerSecond], 0));
+                    tied?.Dispose();
+                    break;
                 }
 
-                if (order[1] != 0)
+                if (order[0] != 0)
+                {
+                    var (seconds, rest) = Math.DivRem(order[0] + (tied is null ? 0 : LastScanNanoseconds), NanosecondsPerSecond);
+                    Check(timer_settime(timer, TIMER_ABSTIME, [0, 0, seconds, rest], 0));
+                    lastScan?.Change(GetTimeUntil(order[0]), Timeout.InfiniteTimeSpan);
+                }
+
+                if (order[1] != 0 && tied is not null)
+                {
+                    tied.Add((int)order[1]);
+                }
+                else if (order[1] != 0)
                 {
                     // Fails at the limit of open files. coordctl still kills that group when it stops the program.
                     _ = TryKillAtExit((int)order[1], guarded);
@@ -62,6 +87,15 @@ internal static class GuardProcess
             // coordctl has ended without reading a confirmation.
         }
 
+        return Exit(tied);
+    }
+
+    private static TimeSpan GetTimeUntil(long deadline) =>
+        Durations.TimerDue(TimeSpan.FromTicks(Math.Max(0, deadline - BootClock.GetNanoseconds()) / TimeSpan.NanosecondsPerTick));
+
+    private static int Exit(TiedProcesses? tied)
+    {
+        tied?.Suspend();
         return kill(0, SIGKILL);
     }
 

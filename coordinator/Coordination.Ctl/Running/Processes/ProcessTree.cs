@@ -6,8 +6,8 @@ using Coordination.Client;
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// The descendants of this process that start after this object, in any process group. Earlier ones are left alone, such as a sidecar that
-/// a script started before <c>exec coordctl</c>. Orphans stay in the tree while this process is a subreaper. Thread-safe.
+/// The descendants of a process that start after this object, in any process group. Earlier ones are left alone, such as a sidecar that a
+/// script started before <c>exec coordctl</c>. Orphans stay in the tree while its root is a subreaper. Thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ProcessTree
@@ -18,9 +18,15 @@ internal sealed class ProcessTree
     /// <summary>The wait for killed processes is limited, because they can hang in the kernel.</summary>
     private static readonly TimeSpan KillMax = TimeSpan.FromSeconds(5);
 
+    private readonly int _root;
     private readonly HashSet<int> _earlier = [];
 
-    public ProcessTree() => _earlier = [.. Read().Select(static process => process.Id)];
+    /// <param name="root">The root; by default, this process.</param>
+    public ProcessTree(int? root = null)
+    {
+        _root = root ?? Environment.ProcessId;
+        _earlier = [.. Read().Select(static process => process.Id)];
+    }
 
     /// <summary>Makes this process a subreaper, and returns a new tree. The caller must reap the orphans.</summary>
     public static ProcessTree AdoptOrphans()
@@ -53,7 +59,8 @@ internal sealed class ProcessTree
     }
 
     /// <summary>Returns the processes that have not exited.</summary>
-    public List<(int Id, int Group)> Read()
+    /// <param name="known">Processes that count with their descendants, even if they have left the tree.</param>
+    public List<(int Id, int Group)> Read(params IEnumerable<int> known)
     {
         List<(int Id, int Group)> running = [];
 
@@ -64,15 +71,15 @@ internal sealed class ProcessTree
         }
 
         HashSet<int> seen = [.. _earlier];
-        Visit(Environment.ProcessId);
+        Visit(known.Concat(ReadChildren(_root)));
 
-        // The children of a process that exited during the first pass have moved to this one.
-        Visit(Environment.ProcessId);
+        // The children of a process that exited during the first pass have moved to the root.
+        Visit(ReadChildren(_root));
         return running;
 
-        void Visit(int parent)
+        void Visit(IEnumerable<int> processes)
         {
-            foreach (var id in ReadChildren(parent).Where(seen.Add))
+            foreach (var id in processes.Where(seen.Add))
             {
                 // The state, the parent and the group follow the name, which can contain any character (proc(5)).
                 var fields = ReadOr("", () => File.ReadAllText($"/proc/{id}/stat")).Split(") ")[^1].Split(' ');
@@ -83,7 +90,7 @@ internal sealed class ProcessTree
                     running.Add((id, int.Parse(group, CultureInfo.InvariantCulture)));
                 }
 
-                Visit(id);
+                Visit(ReadChildren(id));
             }
         }
     }

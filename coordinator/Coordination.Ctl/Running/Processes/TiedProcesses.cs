@@ -3,49 +3,68 @@ using System.Runtime.Versioning;
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// Makes the kernel kill a program and its descendants if this process is killed. Their process group belongs to the caller, so each has
-/// its own <see cref="ExitPipe"/>. A descendant gets it within <see cref="Interval"/>. Disposal lets them outlive this process.
+/// Makes the kernel kill the processes of a tree when this process ends. Their process group belongs to the caller of coordctl, so each has
+/// its own <see cref="ExitPipe"/>. A new one gets it within <see cref="Interval"/>. Disposal lets them outlive this process. Thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
-internal sealed class TiedProcesses : IAsyncDisposable
+internal sealed class TiedProcesses : IDisposable
 {
-    /// <summary>Leaves enough of the usual 1,024 open files for the connections.</summary>
+    /// <summary>Stays below the usual limit of 1,024 open files.</summary>
     private const int ProcessesMax = 256;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
+    private readonly Lock _lock = new();
     private readonly Dictionary<int, int[]> _pipes = [];
-    private readonly PeriodicTimer _timer = new(Interval);
-    private readonly Task _following;
+    private readonly ProcessTree _tree;
+    private readonly Timer _scans;
+    private int _program;
+    private bool _isDisposed;
 
-    public TiedProcesses(ProcessTree tree, int program)
+    public TiedProcesses(ProcessTree tree)
     {
-        Tie(program);
-        _following = FollowAsync(tree, program);
+        _tree = tree;
+        _scans = new Timer(_ => Scan(), null, Interval, Interval);
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Ties the program immediately, and also where the tree cannot be read.</summary>
+    public void Add(int program)
     {
-        _timer.Dispose();
-        await _following;
-        foreach (var pipe in _pipes.Values)
+        lock (_lock)
         {
-            ExitPipe.Close(pipe);
+            Tie(_program = program);
         }
     }
 
-    private async Task FollowAsync(ProcessTree tree, int program)
+    /// <summary>Ties and suspends all processes, so that none can start another one before this process ends.</summary>
+    public void Suspend()
     {
-        while (await _timer.WaitForNextTickAsync())
+        HashSet<int> suspended = [];
+        while (Scan().FindAll(suspended.Add) is [_, ..] found)
         {
-            var running = tree.Read().ConvertAll(static process => process.Id);
-            foreach (var ended in _pipes.Keys.Except([program, .. running]).ToList())
-            {
-                ExitPipe.Close(_pipes[ended]);
-                _pipes.Remove(ended);
-            }
+            found.ForEach(static process => _ = Libc.kill(process, Libc.SIGSTOP));
+        }
+    }
 
+    public void Dispose()
+    {
+        _scans.Dispose();
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _pipes.Keys.ToList().ForEach(Untie);
+        }
+    }
+
+    /// <summary>Ties new processes, and returns all tied ones that run. They are still found after the tree's root has ended.</summary>
+    private List<int> Scan()
+    {
+        lock (_lock)
+        {
+            var running = _isDisposed ? [] : _tree.Read(_pipes.Keys).ConvertAll(static process => process.Id);
+            _pipes.Keys.Except([_program, .. running]).ToList().ForEach(Untie);
             running.ForEach(Tie);
+            return running.FindAll(_pipes.ContainsKey);
         }
     }
 
@@ -55,5 +74,11 @@ internal sealed class TiedProcesses : IAsyncDisposable
         {
             _pipes[process] = pipe;
         }
+    }
+
+    private void Untie(int process)
+    {
+        ExitPipe.Close(_pipes[process]);
+        _pipes.Remove(process);
     }
 }
