@@ -2,7 +2,8 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Derives the health of one instance from its probes. Several failures in a row make it unhealthy, and one success makes it healthy again.
-/// If it fails again soon, it needs two successes in a row, then four, then eight, so that an unstable instance stays out. Any thread.
+/// If it fails again soon, it needs two successes in a row, then four, then eight, so that an unstable instance stays out. The first probe
+/// counts immediately. Any thread.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="failures">The number of failures that make the instance unhealthy.</param>
@@ -22,7 +23,7 @@ internal sealed class ProbeStreak(TimeProvider time, int failures = ProbeStreak.
     private int _successesNeeded = 1;
     private long _changedAt = time.GetTimestamp();
 
-    /// <summary>Gets a value that indicates whether the instance is healthy; null until enough probes have ended.</summary>
+    /// <summary>Gets a value that indicates whether the instance is healthy; null until a probe has ended.</summary>
     public bool? IsHealthy => _isHealthy;
 
     /// <summary>Counts a probe.</summary>
@@ -39,7 +40,7 @@ internal sealed class ProbeStreak(TimeProvider time, int failures = ProbeStreak.
                 return null;
             }
 
-            var needed = isHealthy ? _isHealthy is null ? 1 : Math.Max(successes, _successesNeeded) : isReported ? 1 : failures;
+            var needed = _isHealthy is null ? 1 : isHealthy ? Math.Max(successes, _successesNeeded) : isReported ? 1 : failures;
             if (++_row < needed)
             {
                 return null;
@@ -50,9 +51,9 @@ internal sealed class ProbeStreak(TimeProvider time, int failures = ProbeStreak.
                 _successesNeeded = time.GetElapsedTime(_changedAt) < Settled && _hasBeenOut
                     ? Math.Min(_successesNeeded * 2, SuccessesMax)
                     : 1;
+                _hasBeenOut = true;
             }
 
-            _hasBeenOut |= !isHealthy;
             (_isHealthy, _row, _changedAt) = (isHealthy, 0, time.GetTimestamp());
             return isHealthy;
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Health;
 using Yarp.ReverseProxy.Model;
@@ -7,11 +8,15 @@ namespace Coordination.Proxy;
 /// <summary>
 /// Selects the instances that get requests: the healthy ones. If their share falls below the panic threshold, all instances are used: a
 /// wrong result is then more likely than so many failures, and the few healthy ones would be overloaded. Draining instances and instances
-/// without a share do not count for the threshold. Healthy draining instances are still preferred over failed ones. Any thread.
+/// without a share do not count for the threshold. Healthy draining instances are still preferred over failed ones. An instance that joins
+/// healthy ones waits for its first probe. Any thread.
 /// </summary>
 internal sealed class UsableDestinations : IAvailableDestinationsPolicy
 {
     public const string PolicyName = "Coordination";
+
+    /// <summary>The address that each instance had when all instances of its service were new or unhealthy.</summary>
+    private readonly ConditionalWeakTable<DestinationState, string> _trusted = [];
 
     /// <inheritdoc/>
     public string Name => PolicyName;
@@ -20,6 +25,7 @@ internal sealed class UsableDestinations : IAvailableDestinationsPolicy
     public IReadOnlyList<DestinationState> GetAvailalableDestinations(
         ClusterConfig config, IReadOnlyList<DestinationState> allDestinations)
     {
+        allDestinations = LeaveOutUnprobed(ClusterPolicy.Of(config), allDestinations);
         if (ClusterPolicy.Of(config).Sites is null || !allDestinations.Any(IsHealthy))
         {
             return Select(config, allDestinations);
@@ -47,6 +53,27 @@ internal sealed class UsableDestinations : IAvailableDestinationsPolicy
         return active.Exists(IsHealthy) && counted.Count(IsHealthy) < (policy.Panic ?? 0) * counted.Count
             ? [.. allDestinations.Where(destination => IsActive(destination) || IsHealthy(destination))]
             : healthy;
+    }
+
+    /// <summary>
+    /// While no instance has passed its probe, as in a new proxy, all are trusted. Otherwise the first that passes would get all requests,
+    /// and the sticky sessions of the others.
+    /// </summary>
+    private IReadOnlyList<DestinationState> LeaveOutUnprobed(ServicePolicy policy, IReadOnlyList<DestinationState> destinations)
+    {
+        var unprobed = destinations
+            .Where(one => one.Health.Active == DestinationHealth.Unknown && InstanceChecks.Find(policy, one.Model.Config).Length > 0)
+            .ToHashSet();
+        if (!destinations.Any(one => IsHealthy(one) && !unprobed.Contains(one)))
+        {
+            foreach (var destination in unprobed)
+            {
+                _trusted.AddOrUpdate(destination, destination.Model.Config.Address);
+            }
+        }
+
+        unprobed.RemoveWhere(one => _trusted.TryGetValue(one, out var address) && address == one.Model.Config.Address);
+        return unprobed.Count == 0 ? destinations : [.. destinations.Where(one => !unprobed.Contains(one))];
     }
 
     private static bool IsActive(DestinationState destination) => !DrainingReserve.IsDraining(destination);

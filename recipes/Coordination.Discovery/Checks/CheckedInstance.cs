@@ -69,6 +69,7 @@ internal sealed class CheckedInstance(ServiceInstance instance, ScheduledCheck[]
     {
         check.Streak = check.Last?.Health == result.Health ? check.Streak + 1 : 1;
         check.Last = result;
+        check.HasPassed |= result.Health < InstanceHealth.Critical;
         News = FindNews();
     }
 

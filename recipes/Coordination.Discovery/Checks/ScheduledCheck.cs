@@ -17,6 +17,9 @@ internal sealed class ScheduledCheck(CheckTarget target, long due)
     /// <summary>Gets or sets the number of results with the same health in a row.</summary>
     public int Streak { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether this member has seen the instance work.</summary>
+    public bool HasPassed { get; set; }
+
     /// <summary>Returns the last result if it was repeated as often as the check demands, and differs from the registered one.</summary>
     /// <param name="registered">The registered result.</param>
     /// <param name="isConfirmation">Whether another member has already counted the failures.</param>
@@ -27,7 +30,9 @@ internal sealed class ScheduledCheck(CheckTarget target, long due)
             return null;
         }
 
-        var failures = isConfirmation ? 1 : Target.Definition.Failures;
+        // An instance that has never worked needs no patience. Silence still does, because it can be the fault of this member.
+        var isFirst = !HasPassed && registered.Text.Length == 0 && !last.IsSilent;
+        var failures = isConfirmation || isFirst ? 1 : Target.Definition.Failures;
         var needed = last.Health == InstanceHealth.Critical ? failures : Target.Definition.Successes;
         var isNew = last.Health is { } health
             ? health != registered.Health || registered.Text.Length == 0

@@ -136,6 +136,18 @@ public sealed class CheckRunnerTests
         Assert.Equal(good, one.News);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_first_failure_of_a_new_instance_counts_unless_it_is_silence(bool isSilent)
+    {
+        var one = new CheckedInstance(Instance("orders", "127.0.0.1"), [new(Target, due: 0)], isConfirmation: false);
+
+        one.Add(one.Checks[0], isSilent ? ProbeResult.TimedOut(TimeSpan.FromSeconds(2)) : new(InstanceHealth.Critical, "HTTP 503"));
+
+        Assert.Equal(isSilent ? null : InstanceHealth.Critical, one.News?.Health);
+    }
+
     [Fact]
     public async Task Each_check_of_an_instance_has_its_own_interval()
     {

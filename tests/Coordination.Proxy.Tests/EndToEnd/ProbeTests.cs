@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http;
+
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 public sealed class ProbeTests(TestStore store) : IClassFixture<TestStore>
@@ -24,6 +26,31 @@ public sealed class ProbeTests(TestStore store) : IClassFixture<TestStore>
         await events.Until(destination => !UsableDestinations.IsHealthy(destination), Token);
         backend.IsServing = true;
         await events.Until(UsableDestinations.IsHealthy, Token);
+    }
+
+    [Fact]
+    public async Task A_new_instance_gets_no_requests_until_its_probe_has_passed()
+    {
+        (string, string)[] check = [("proxy.health.path", "/ready"), ("proxy.health.timeout", "1m")];
+        var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var old = await Backend.StartAsync("old", static context => context.Response.WriteAsync("old"));
+        await using var starting = await Backend.StartAsync("starting", context => context.Request.Path == "/ready"
+            ? ready.Task.WaitAsync(context.RequestAborted)
+            : context.Response.WriteAsync("starting"));
+        await using var first = await Registry.RegisterAsync(old.Of("joined", check), cancellationToken: Token);
+        await using var proxy = await TestProxy.StartAsync(store.Url);
+        await new DestinationEvents(proxy, "joined")
+            .Until(destination => destination.Health.Active == Yarp.ReverseProxy.Model.DestinationHealth.Healthy, Token);
+
+        await using var second = await Registry.RegisterAsync(starting.Of("joined", check), cancellationToken: Token);
+        await Eventually.Holds(() => starting.Requests > 0);
+        for (var i = 0; i < 50; i++)
+        {
+            Assert.Equal("old", await proxy.Get("/joined/"));
+        }
+
+        ready.SetResult();
+        await Eventually.Holds(async () => await proxy.Get("/joined/") == "starting");
     }
 
     [Fact]

@@ -23,6 +23,14 @@ public sealed class ProbeStreakTests
     }
 
     [Fact]
+    public void The_first_failure_counts_and_a_slow_start_is_no_instability()
+    {
+        Assert.False(Count(false));
+        Assert.True(Count(true));
+        Assert.Equal(1, SuccessesUntilBack());
+    }
+
+    [Fact]
     public void One_failure_is_enough_for_a_reported_instance()
     {
         Count(true);

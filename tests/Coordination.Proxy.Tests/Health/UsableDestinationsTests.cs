@@ -27,6 +27,24 @@ public sealed class UsableDestinationsTests
         Assert.Equal(usable, Policy.GetAvailalableDestinations(config, destinations).Count);
     }
 
+    [Fact]
+    public void Only_an_instance_that_joins_healthy_ones_waits_for_its_first_probe()
+    {
+        var policy = new ServicePolicy { Probe = Probe.Tcp, Panic = 0.9 };
+        var config = new ClusterConfig { ClusterId = "a", Metadata = ClusterPolicy.Write(policy) };
+        var (first, second, third) = (Destinations.Make("a"), Destinations.Make("b"), Destinations.Make("c"));
+        Assert.Equal("ab", Select(first, second));
+
+        first.Health.Active = DestinationHealth.Healthy;
+        Assert.Equal("ab", Select(first, second, third));
+
+        first.Health.Active = DestinationHealth.Unhealthy;
+        Assert.Contains('c', Select(first, third));
+
+        string Select(params DestinationState[] all) =>
+            string.Concat(Policy.GetAvailalableDestinations(config, all).Select(static destination => destination.DestinationId));
+    }
+
     [Theory]
     [InlineData("1", 5)]
     [InlineData("2", 3)]
