@@ -109,7 +109,14 @@ internal sealed partial class TimelineKeeper : IAsyncDisposable
             // Only calls from before this point run, so they see all earlier writes.
             var calls = _calls.Count;
             Guard(() => recorder.Record(_inbox.TakeAll()));
-            if (Stopwatch.GetElapsedTime(ticked) is var elapsed && (elapsed >= TickInterval || isLast))
+            var elapsed = Stopwatch.GetElapsedTime(ticked);
+            var isTick = elapsed >= TickInterval || isLast;
+            if (isTick || calls > 0)
+            {
+                Guard(recorder.Publish);
+            }
+
+            if (isTick)
             {
                 ticked = Stopwatch.GetTimestamp();
                 Guard(() => Tick(recorder, elapsed));

@@ -17,6 +17,9 @@ internal sealed class NameTimeline(string name)
     /// <summary>Limits a summary to this many windows, because tokens do not grow evenly.</summary>
     private const int WindowsMax = 4;
 
+    /// <summary>A longer pause between two holds shows that the name is no longer busy.</summary>
+    private const long BusyPauseMilliseconds = 200;
+
     private readonly List<TimelineRecord> _records = [];
     private long _recordBytes;
 
@@ -28,6 +31,9 @@ internal sealed class NameTimeline(string name)
     public long NameBytes => 200 + (2 * name.Length);
 
     public long SizeBytes => NameBytes + _recordBytes;
+
+    /// <summary>Gets or sets the n of the blocks in which <see cref="Extend"/> works.</summary>
+    public int BusyLevel { get; set; }
 
     /// <summary>Returns the position of the first record with at least a revision.</summary>
     public int FindPosition(long revision)
@@ -62,6 +68,32 @@ internal sealed class NameTimeline(string name)
         return true;
     }
 
+    /// <summary>
+    /// Adds the next routine hold of a busy holder to its summary, as <see cref="Summarize"/> would later. Returns that summary; null if
+    /// the hold needs a record of its own.
+    /// </summary>
+    public TimelineRecord? Extend(TimelineRecord hold, long window)
+    {
+        var isKnown = _records is [.., { Ending: Ending.Open } open] && open.IsSameAs(hold);
+        var position = _records.Count - (isKnown ? 2 : 1);
+        hold = isKnown ? _records[^1].Combine(hold) : hold;
+        if (position < 0 || _records[position] is not { IsSummary: true } summary || !hold.IsRoutine || summary.Revision >= hold.Revision
+            || hold.Start - summary.End > BusyPauseMilliseconds || summary.Holder.Name != hold.Holder.Name
+            || !FitInSummary(summary, hold, BusyLevel, window * WindowsMax))
+        {
+            return null;
+        }
+
+        if (isKnown)
+        {
+            RemoveAt(position + 1);
+        }
+
+        var extended = hold.Include(summary);
+        _recordBytes += extended.SizeBytes - summary.SizeBytes;
+        return _records[position] = extended;
+    }
+
     /// <summary>Marks an open record as unobserved since a time. Returns false if it is not open.</summary>
     public bool Abandon(TimelineRecord open, long time) =>
         FindSame(open) is >= 0 and var same && _records[same] is { Ending: Ending.Open } known
@@ -72,19 +104,21 @@ internal sealed class NameTimeline(string name)
     /// <param name="until">The time before which the holds must have ended.</param>
     /// <param name="window">The length of the window.</param>
     /// <param name="changed">Receives the revisions of the summaries that have grown.</param>
-    public void Summarize(long fromRevision, long until, long window, HashSet<long>? changed = null)
+    /// <returns>The n of the blocks; null if there was nothing to summarize.</returns>
+    public int? Summarize(long fromRevision, long until, long window, HashSet<long>? changed = null)
     {
         var (from, last) = (FindPosition(fromRevision), _records.FindLastIndex(record => record.IsRoutine && record.End <= until));
         var first = last > from ? _records.FindIndex(from, static record => record.IsRoutine) : last;
         if (first >= last)
         {
-            return;
+            return null;
         }
 
         var (oldest, newest) = (_records[first], _records[last]);
         var tokens = (double)(newest.Revision - oldest.FirstRevision) * window / Math.Max(1000, newest.End - oldest.Start);
         var level = BitOperations.Log2((ulong)Math.Clamp(tokens, 1, 1L << 40));
         SummarizeBlocks(FindPosition(oldest.Revision >> level << level), last, level, window * WindowsMax, changed);
+        return level;
     }
 
     /// <summary>Removes the records that meet a condition.</summary>
@@ -97,6 +131,9 @@ internal sealed class NameTimeline(string name)
 
     /// <summary>Frees the space of removed records.</summary>
     public void Trim() => _records.TrimExcess();
+
+    private static bool FitInSummary(TimelineRecord earlier, TimelineRecord later, int level, long durationMax) =>
+        later.Revision >> level == earlier.FirstRevision >> level && later.End - earlier.Start <= durationMax;
 
     private int FindSame(TimelineRecord record)
     {
@@ -155,8 +192,7 @@ internal sealed class NameTimeline(string name)
 
         for (var i = overlaps.Count - 1; i >= 0; i--)
         {
-            _recordBytes -= _records[overlaps[i]].SizeBytes;
-            _records.RemoveAt(overlaps[i]);
+            RemoveAt(overlaps[i]);
         }
 
         Insert(merged);
@@ -174,8 +210,7 @@ internal sealed class NameTimeline(string name)
             if (record.IsRoutine)
             {
                 ref var later = ref CollectionsMarshal.GetValueRefOrAddDefault(summaries, record.Holder.Name, out var hasLater);
-                if (hasLater && _records[later] is var summary && summary.Revision >> level == record.FirstRevision >> level
-                    && summary.End - record.Start <= durationMax)
+                if (hasLater && _records[later] is var summary && FitInSummary(record, summary, level, durationMax))
                 {
                     _records[later] = summary.Include(record);
                     changed?.Add(summary.Revision);
@@ -196,6 +231,12 @@ internal sealed class NameTimeline(string name)
     {
         _records.Insert(FindPosition(record.Revision + 1), record);
         _recordBytes += record.SizeBytes;
+    }
+
+    private void RemoveAt(int position)
+    {
+        _recordBytes -= _records[position].SizeBytes;
+        _records.RemoveAt(position);
     }
 
     private bool Replace(int position, TimelineRecord record)

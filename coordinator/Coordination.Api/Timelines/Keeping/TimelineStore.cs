@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Coordination.Api.Timelines.Keeping;
 
 /// <summary>
@@ -51,17 +53,27 @@ internal sealed class TimelineStore(TimelineOptions options)
         }
 
         timeline ??= Create(name);
-        if (record.IsRoutine)
+        if (!record.IsRoutine)
         {
-            var (first, count) = _recentHolds.GetValueOrDefault(timeline, (record.Revision, 0));
-            _recentHolds[timeline] = (Math.Min(first, record.Revision), ++count);
-            if (count % UnsummarizedMax == 0)
-            {
-                Summarize(timeline, first);
-            }
+            Merge(timeline, record);
+            return;
+        }
+
+        ref var recent = ref CollectionsMarshal.GetValueRefOrAddDefault(_recentHolds, timeline, out var hasRecent);
+        var (first, count) = recent = (hasRecent ? Math.Min(recent.FirstRevision, record.Revision) : record.Revision, recent.Count + 1);
+        var bytes = timeline.SizeBytes;
+        if (timeline.Extend(record, BusyWindowMilliseconds) is { } summary)
+        {
+            MarkUnsaved(timeline, summary.FirstRevision);
+            Grow(timeline.SizeBytes - bytes);
+            return;
         }
 
         Merge(timeline, record);
+        if (count % UnsummarizedMax == 0 && _recentHolds.ContainsKey(timeline))
+        {
+            Summarize(timeline, first);
+        }
     }
 
     /// <summary>Adds a record from the file or from another member.</summary>
@@ -146,13 +158,18 @@ internal sealed class TimelineStore(TimelineOptions options)
 
     private void Merge(NameTimeline timeline, TimelineRecord record)
     {
-        SizeBytes -= timeline.SizeBytes;
+        var bytes = timeline.SizeBytes;
         if (timeline.Merge(record))
         {
             MarkUnsaved(timeline, record.Revision);
         }
 
-        SizeBytes += timeline.SizeBytes;
+        Grow(timeline.SizeBytes - bytes);
+    }
+
+    private void Grow(long bytes)
+    {
+        SizeBytes += bytes;
         if (SizeBytes > options.Bytes)
         {
             MakeRoom();
@@ -176,7 +193,8 @@ internal sealed class TimelineStore(TimelineOptions options)
     private void Summarize(NameTimeline timeline, long fromRevision)
     {
         SizeBytes -= timeline.SizeBytes;
-        timeline.Summarize(fromRevision, long.MaxValue, BusyWindowMilliseconds, _unsaved.GetValueOrDefault(timeline));
+        timeline.BusyLevel = timeline.Summarize(fromRevision, long.MaxValue, BusyWindowMilliseconds, _unsaved.GetValueOrDefault(timeline))
+            ?? timeline.BusyLevel;
         SizeBytes += timeline.SizeBytes;
     }
 

@@ -11,6 +11,8 @@ internal sealed class HolderReader(ITimelineHost host)
     /// <summary>The processes that were read since the last tick, by the part of their descriptions that never changes.</summary>
     private readonly List<(byte[] Beginning, Holder Holder)> _recent = [];
 
+    private static ReadOnlySpan<byte> Since => ",\"since\""u8;
+
     /// <summary>Returns whether a description says that its process has the lock.</summary>
     public static bool HasAcquired(ReadOnlySpan<byte> value) => value is [(byte)'{', ..] && value.IndexOf("\"acquired\":\""u8) > 0;
 
@@ -27,18 +29,18 @@ internal sealed class HolderReader(ITimelineHost host)
     public Holder Read(ReadOnlySpan<byte> value, string? user, long lease)
     {
         // Busy locks get the same description with another time and attempt, so most need no parsing.
-        var beginning = user is not null && value.IndexOf(",\"since\""u8) is > 0 and < 2 * Holder.TextLengthMax and var end
-            && value[..end].IndexOf("\"pid\""u8) > 0
-                ? value[..end]
-                : default;
         foreach (var (known, holder) in _recent)
         {
-            if (beginning.SequenceEqual(known) && holder.User == user)
+            if (value.StartsWith(known) && holder.User == user)
             {
                 return holder;
             }
         }
 
+        var beginning = user is not null && value.IndexOf(Since) is > 0 and < 2 * Holder.TextLengthMax and var end
+            && value[..end].IndexOf("\"pid\""u8) > 0
+                ? value[..(end + Since.Length)]
+                : default;
         var read = Parse(value.Length <= RecordedKeys.ValueBytesMax ? value : default, ReadWriter(user, lease));
         if (!beginning.IsEmpty && _recent.Count < ProcessesMax)
         {

@@ -34,7 +34,7 @@ internal sealed class KeyRecorder(RecordWriter writer, HolderReader holders, End
     public void Apply(AppliedInput write)
     {
         writer.Begin(write.Time, write.Revision);
-        foreach (var change in write.Events)
+        foreach (ref readonly var change in write.Events.AsSpan())
         {
             var (key, before) = (change.Current, change.Before.State);
             if (RecordedKeys.IsOfService(key.Key) ? change.IsDelete : before.Lease != 0 && before.Lease != key.Lease)
@@ -42,7 +42,7 @@ internal sealed class KeyRecorder(RecordWriter writer, HolderReader holders, End
                 OnRemoved(key.Key, before, write);
             }
 
-            if (!change.IsDelete && RecordedKeys.Contains(key.Key, key.Lease))
+            if (!change.IsDelete)
             {
                 OnPut(key, write.User);
             }
@@ -57,13 +57,18 @@ internal sealed class KeyRecorder(RecordWriter writer, HolderReader holders, End
             ? found.Value
             : default;
 
-    private void OnPut(KeyValue key, string? user)
+    private void OnPut(in KeyValue key, string? user)
     {
+        if (key.Key.Length > TimelineNames.BytesMax)
+        {
+            return;
+        }
+
         if (RecordedKeys.IsOfService(key.Key))
         {
             _services.OnPut(key, user);
         }
-        else
+        else if (key.Lease != 0)
         {
             _locks.OnPut(key, user);
         }
@@ -71,7 +76,7 @@ internal sealed class KeyRecorder(RecordWriter writer, HolderReader holders, End
 
     private void OnRemoved(byte[] key, KeyState before, AppliedInput write)
     {
-        if (!RecordedKeys.Contains(key, before.Lease))
+        if (key.Length > TimelineNames.BytesMax)
         {
             return;
         }

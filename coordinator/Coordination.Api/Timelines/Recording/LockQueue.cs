@@ -12,6 +12,11 @@ internal sealed class LockQueue(string name)
     /// <summary>Gets or sets the lease of the candidate that has accepted a handover, in hexadecimal digits; null for none.</summary>
     public string? Successor { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether the recorder lists it as recently empty.</summary>
+    public bool WasEmptied { get; set; }
+
+    public bool IsFirst(Claim claim) => _claims[0] == claim;
+
     public Claim? Find(long lease) => _claims.Find(claim => claim.Lease == lease);
 
     public void Add(Claim claim)

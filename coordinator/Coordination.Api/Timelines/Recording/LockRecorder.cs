@@ -18,14 +18,14 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
     private readonly List<LockQueue> _changed = [];
 
     /// <summary>The queues that were empty recently. They stay for a while, because a busy lock is empty after each hold.</summary>
-    private readonly HashSet<LockQueue> _emptied = [];
+    private readonly List<LockQueue> _emptied = [];
 
     /// <summary>The descriptions of candidates, which can precede the candidates' keys.</summary>
     private readonly RecentValues<Holder> _described = new(DescriptionsKept);
 
     /// <param name="key">The key.</param>
     /// <param name="user">The user that wrote it; null if it is unknown.</param>
-    public void OnPut(KeyValue key, string? user)
+    public void OnPut(in KeyValue key, string? user)
     {
         var value = key.Value.Span;
         var queue = RecordedKeys.FindQueue(key.Key, key.Lease);
@@ -77,7 +77,11 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
             if (queue.IsEmpty)
             {
                 queue.Successor = null;
-                _emptied.Add(queue);
+                if (!queue.WasEmptied)
+                {
+                    _emptied.Add(queue);
+                    queue.WasEmptied = true;
+                }
             }
         }
 
@@ -86,6 +90,7 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
         {
             foreach (var queue in _emptied)
             {
+                queue.WasEmptied = false;
                 _ = queue.IsEmpty && _queues.Remove(queue.Name);
             }
 
@@ -93,7 +98,7 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
         }
     }
 
-    private void Enter(ReadOnlySpan<byte> name, KeyValue key, Holder holder, bool isReader, bool isScan)
+    private void Enter(ReadOnlySpan<byte> name, in KeyValue key, Holder holder, bool isReader, bool isScan)
     {
         var isNew = key.Version == 1 || isScan;
         if (FindQueue(name, creates: isNew) is not { } queue)
@@ -106,13 +111,13 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
         Describe(claim, isNew ? _described.Find(key.Lease) : holder);
 
         // The store does not know the permits of a semaphore, so only their descriptions show the further holders.
-        if (claim is not null && HolderReader.HasAcquired(key.Value.Span))
+        if (claim is not null && (isScan || !queue.IsFirst(claim)) && HolderReader.HasAcquired(key.Value.Span))
         {
             queue.Hold(claim, writer);
         }
     }
 
-    private LockQueue.Claim? Add(LockQueue queue, KeyValue key, Holder holder, bool isReader)
+    private LockQueue.Claim? Add(LockQueue queue, in KeyValue key, Holder holder, bool isReader)
     {
         var owner = TimelineNames.OwnerOf(queue.Name, holder);
         if (writer.TryFollow(owner))
@@ -134,7 +139,7 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
             claim.Holder = claim.Holder.Complete(description);
             if (claim.Hold is { } hold)
             {
-                writer.Update(hold, hold.Record with { Holder = claim.Holder });
+                writer.Update(hold, claim.Holder, hold.Lease);
             }
         }
     }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Coordination.Api.Timelines.Recording;
 
 /// <summary>Limits the keys that are followed at a time. An owner gets at most as many as stay free for others. Not thread-safe.</summary>
@@ -8,19 +10,20 @@ internal sealed class OpenKeyLimit(int keysMax)
 
     public bool TryTake(string owner)
     {
-        var count = _counts.GetValueOrDefault(owner);
+        ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, owner, out _);
         if (count >= keysMax - _total)
         {
+            _ = count == 0 && _counts.Remove(owner);
             return false;
         }
 
-        (_counts[owner], _total) = (count + 1, _total + 1);
+        (count, _total) = (count + 1, _total + 1);
         return true;
     }
 
     public void Return(string owner, int count)
     {
         _total -= count;
-        _ = (_counts[owner] = _counts.GetValueOrDefault(owner) - count) == 0 && _counts.Remove(owner);
+        _ = (CollectionsMarshal.GetValueRefOrAddDefault(_counts, owner, out _) -= count) == 0 && _counts.Remove(owner);
     }
 }

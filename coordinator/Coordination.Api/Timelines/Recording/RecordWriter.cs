@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Coordination.Api.Timelines.Keeping;
 
 namespace Coordination.Api.Timelines.Recording;
@@ -28,7 +29,7 @@ internal sealed class RecordWriter(TimelineStore store, OpenKeyLimit limit)
     {
         if (!_refusedOwners.Contains(owner) && limit.TryTake(owner))
         {
-            _keys[owner] = _keys.GetValueOrDefault(owner) + 1;
+            CollectionsMarshal.GetValueRefOrAddDefault(_keys, owner, out _)++;
             return true;
         }
 
@@ -43,24 +44,23 @@ internal sealed class RecordWriter(TimelineStore store, OpenKeyLimit limit)
 
     public void Unfollow(string owner)
     {
-        _keys[owner]--;
+        CollectionsMarshal.GetValueRefOrNullRef(_keys, owner)--;
         limit.Return(owner, 1);
     }
 
     /// <summary>Begins a record now.</summary>
     public OpenRecord Open(string name, RecordKind kind, long revision, Holder holder, long lease = 0, string detail = "")
     {
-        var record = new TimelineRecord(kind, revision, holder, Time, Time, Ending.Open) { Lease = lease, Detail = detail };
-        var open = new OpenRecord(name, record);
+        var open = new OpenRecord(name, kind, revision, Time, detail) { Holder = holder, Lease = lease };
         _unpublished.Add(open);
         return open;
     }
 
-    public void Update(OpenRecord open, TimelineRecord record)
+    public void Update(OpenRecord open, Holder holder, long lease)
     {
-        if (open.Record != record)
+        if (open.Holder != holder || open.Lease != lease)
         {
-            open.Record = record;
+            (open.Holder, open.Lease) = (holder, lease);
             _unpublished.Add(open);
         }
     }
@@ -68,27 +68,25 @@ internal sealed class RecordWriter(TimelineStore store, OpenKeyLimit limit)
     public void Close(OpenRecord open, EndCause cause)
     {
         open.IsClosed = true;
-        _published.Remove(open);
-        store.Add(open.Name, open.Record with
-        {
-            End = Math.Max(Time, open.Record.Start),
-            Ending = cause.Ending,
-            RemovedBy = cause.Ending == Ending.Removed ? Holder.Clean(cause.User) : string.Empty,
-            Detail = cause.Detail.Length > 0 ? cause.Detail : open.Record.Detail,
-        });
+        _ = open.IsPublished && _published.Remove(open);
+        store.Add(open.Name, open.ToRecord(Time, cause));
     }
 
     /// <summary>Adds a record without a duration.</summary>
     public void AddMoment(string name, RecordKind kind, Holder holder, string detail) =>
         Close(Open(name, kind, Revision, holder, detail: detail), EndCause.Released);
 
+    /// <summary>Frees the records that have ended, before they survive a garbage collection.</summary>
+    public void EndBatch() => _unpublished.RemoveAll(static open => open.IsClosed);
+
     /// <summary>Adds the records that are still open to the store.</summary>
     public void Publish()
     {
         foreach (var open in _unpublished.Where(static open => !open.IsClosed))
         {
+            open.IsPublished = true;
             _published.Add(open);
-            store.Add(open.Name, open.Record);
+            store.Add(open.Name, open.ToRecord());
         }
 
         _unpublished.Clear();
@@ -104,7 +102,7 @@ internal sealed class RecordWriter(TimelineStore store, OpenKeyLimit limit)
 
         foreach (var open in _published)
         {
-            store.Abandon(open.Name, open.Record, time);
+            store.Abandon(open.Name, open.ToRecord(), time);
         }
     }
 }

@@ -97,12 +97,12 @@ internal sealed class ServiceRecorder(RecordWriter writer, HolderReader holders,
         }
 
         var (registration, holder) = (instance.Registration, instance.Holder with { Host = address, Value = Holder.Clean(version) });
-        if (registration.Record.Lease != key.Lease)
+        if (registration.Lease != key.Lease)
         {
             writer.AddMoment(registration.Name, RecordKind.Replaced, holder, "registered again with another lease");
         }
 
-        writer.Update(registration, registration.Record with { Holder = holder, Lease = key.Lease });
+        writer.Update(registration, holder, key.Lease);
         UpdateHealth(instance, document, key.ModRevision);
         instance.IsDraining = document.Draining == true;
         UpdateDrain(place, key.ModRevision, user);
@@ -116,7 +116,7 @@ internal sealed class ServiceRecorder(RecordWriter writer, HolderReader holders,
             "warning" => RecordKind.Warning,
             _ => RecordKind.Critical,
         };
-        if (kind != instance.Health?.Record.Kind)
+        if (kind != instance.Health?.Kind)
         {
             Close(instance.Health);
             instance.Health = kind is { } known
@@ -170,7 +170,7 @@ internal sealed class ServiceRecorder(RecordWriter writer, HolderReader holders,
 
         public string Owner => owner;
 
-        public Holder Holder => registration.Record.Holder;
+        public Holder Holder => registration.Holder;
 
         /// <summary>Gets or sets a value that indicates whether its own value says that it drains.</summary>
         public bool IsDraining { get; set; }

@@ -47,6 +47,15 @@ internal sealed partial class TimelineRecorder(TimelineStore store, ITimelineHos
 
         foreach (var replica in _changed)
         {
+            replica.Keys?.Writer.EndBatch();
+        }
+    }
+
+    /// <summary>Adds the open records to the store. Called before the store is read or saved.</summary>
+    public void Publish()
+    {
+        foreach (var replica in _changed)
+        {
             Publish(replica);
         }
 

@@ -24,6 +24,60 @@ public sealed class TimelineStoreTests
     }
 
     [Fact]
+    public void Members_that_extend_their_summaries_differently_count_each_hold_once()
+    {
+        for (var seed = 0; seed < 20; seed++)
+        {
+            var random = new Random(seed);
+            TimelineStore[] members = [NewStore(), NewStore()];
+            var saved = NewStore();
+            var (token, holder) = (random.NextInt64(1, 1L << 40), "a");
+            for (var count = 1; count <= 3000; count++)
+            {
+                holder = random.Next(200) == 0 ? $"p{random.Next(3)}" : holder;
+                var hold = Hold(token += random.Next(1, 9), count * 10, holder);
+                foreach (var member in members)
+                {
+                    if (random.Next(100) == 0)
+                    {
+                        member.Add("locks/a", hold with { Ending = Ending.Open, End = hold.Start });
+                        member.Tick(hold.Start);
+                        (member == members[0] ? member.TakeUnsaved() : []).ForEach(change => saved.Merge(change.Name, change.Record));
+                    }
+
+                    member.Add("locks/a", hold);
+                }
+
+                if (random.Next(300) == 0)
+                {
+                    members[0].Find("locks/a")!.Records.ToList().ForEach(record => members[1].Merge("locks/a", record));
+                }
+            }
+
+            members[0].TakeUnsaved().ForEach(change => saved.Merge(change.Name, change.Record));
+            Assert.All([.. members, saved], static store =>
+            {
+                var timeline = store.Find("locks/a")!;
+                Assert.Equal(3000, timeline.Records.Sum(static record => record.Count));
+                Assert.Equal(timeline.NameBytes + timeline.Records.Sum(static record => record.SizeBytes), store.SizeBytes);
+            });
+        }
+    }
+
+    [Fact]
+    public void A_busy_holder_extends_its_summary_until_it_pauses()
+    {
+        for (var token = 1024; token < 1124; token++)
+        {
+            _store.Add("locks/a", Hold(token, token));
+        }
+
+        _store.Add("locks/a", Hold(1124, 3000));
+
+        Assert.Equal([100, 1], _store.Find("locks/a")!.Records.Select(static record => record.Count));
+    }
+
+    [Fact]
     public void A_flood_pushes_out_neither_another_application_nor_its_own_abnormal_endings()
     {
         _store.Add("locks/quiet", Hold(1, 0, application: "quiet"));

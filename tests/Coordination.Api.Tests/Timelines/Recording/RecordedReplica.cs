@@ -87,6 +87,7 @@ internal sealed class RecordedReplica
     public void Record()
     {
         _recorder.Record(_inbox.TakeAll());
+        _recorder.Publish();
         Store.Tick(Time.GetUtcNow().ToUnixTimeMilliseconds());
         _recorder.Tick(Store.Now);
     }
