@@ -18,12 +18,15 @@ internal static class LocksCommand
     {
         var seconds = 1;
         var stores = arguments.Count > 2 ? arguments[2].Split(',') : Stores[..2];
-        if (arguments.Count is 0 or > 3 || stores.Except(Stores).Any()
+        var rows = arguments.Count > 3 ? Array.FindAll(LockRow.All, row => row.Name.StartsWith(arguments[3], StringComparison.Ordinal))
+            : LockRow.All;
+        if (arguments.Count is 0 or > 4 || stores.Except(Stores).Any() || rows.Length == 0
             || (arguments.Count > 1 && (!int.TryParse(arguments[1], CultureInfo.InvariantCulture, out seconds) || seconds < 1)))
         {
             await Console.Error.WriteLineAsync(
-                $"usage: locks COORDINATOR [SECONDS [STORES]]\nEach row has {Runs} runs of SECONDS, 1 by default. The stores are "
-                + $"{string.Join(',', Stores)}, by default the first two.\n'{LockServers.Secure}' needs coordctl beside the coordinator.");
+                $"usage: locks COORDINATOR [SECONDS [STORES [ROW]]]\nEach row has {Runs} runs of SECONDS, 1 by default. The stores are "
+                + $"{string.Join(',', Stores)}, by default the first two.\n'{LockServers.Secure}' needs coordctl beside the coordinator."
+                + "\nROW is the beginning of the rows' names, such as '64 names'. By default, all rows run.");
             return 2;
         }
 
@@ -32,7 +35,7 @@ internal static class LocksCommand
             var contenders = Array.ConvertAll(stores, static store => new LockContender(store));
             try
             {
-                await MeasureAsync(contenders, Path.GetFullPath(arguments[0]), TimeSpan.FromSeconds(seconds), cancellation);
+                await MeasureAsync(contenders, rows, Path.GetFullPath(arguments[0]), TimeSpan.FromSeconds(seconds), cancellation);
                 Write(contenders);
             }
             finally
@@ -42,14 +45,15 @@ internal static class LocksCommand
         });
     }
 
-    private static async Task MeasureAsync(LockContender[] contenders, string coordinator, TimeSpan length, CancellationToken cancellation)
+    private static async Task MeasureAsync(
+        LockContender[] contenders, LockRow[] rows, string coordinator, TimeSpan length, CancellationToken cancellation)
     {
         foreach (var contender in contenders)
         {
             await contender.Servers.StartAsync(coordinator, cancellation);
         }
 
-        foreach (var row in LockRow.All)
+        foreach (var row in rows)
         {
             await Console.Error.WriteLineAsync($"measuring {row.Name}");
             foreach (var contender in contenders)
