@@ -108,8 +108,13 @@ internal sealed partial class TimelineKeeper : IAsyncDisposable
 
             // Only calls from before this point run, so they see all earlier writes.
             var calls = _calls.Count;
-            Guard(() => recorder.Record(_inbox.TakeAll()));
             var elapsed = Stopwatch.GetElapsedTime(ticked);
+            if (elapsed >= PauseMin)
+            {
+                Guard(() => recorder.OnMissed(_store.Now, Now));
+            }
+
+            Guard(() => recorder.Record(_inbox.TakeAll()));
             var isTick = elapsed >= TickInterval || isLast;
             if (isTick || calls > 0)
             {
@@ -119,7 +124,7 @@ internal sealed partial class TimelineKeeper : IAsyncDisposable
             if (isTick)
             {
                 ticked = Stopwatch.GetTimestamp();
-                Guard(() => Tick(recorder, elapsed));
+                Guard(() => Tick(recorder));
                 Guard(() => Save(file, host, isLast));
             }
 
@@ -141,13 +146,8 @@ internal sealed partial class TimelineKeeper : IAsyncDisposable
         }
     }
 
-    private void Tick(TimelineRecorder recorder, TimeSpan elapsed)
+    private void Tick(TimelineRecorder recorder)
     {
-        if (elapsed >= PauseMin)
-        {
-            Missed.Add(_store.Now);
-        }
-
         _store.Tick(Now);
         recorder.Tick(_store.Now);
     }

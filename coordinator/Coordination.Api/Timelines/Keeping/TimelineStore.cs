@@ -18,6 +18,9 @@ internal sealed class TimelineStore(TimelineOptions options)
     /// <summary>The number of holds at which a busy name does not wait for the tick, so that few records outlive a collection.</summary>
     private const int UnsummarizedMax = BusyRecords;
 
+    /// <summary>How long a member that has missed writes counts as catching up.</summary>
+    private const long BacklogMilliseconds = 30_000;
+
     private const long BusyWindowMilliseconds = 10_000;
     private const long ExpiryIntervalMilliseconds = 3_600_000;
 
@@ -25,6 +28,7 @@ internal sealed class TimelineStore(TimelineOptions options)
     private readonly Dictionary<NameTimeline, (long FirstRevision, int Count)> _recentHolds = [];
     private readonly Dictionary<NameTimeline, HashSet<long>> _unsaved = [];
     private readonly Dictionary<string, int> _newNames = new(StringComparer.Ordinal);
+    private (long Since, long Until)? _backlog;
     private long _expiredAt;
 
     public Coverage Coverage { get; } = new();
@@ -41,7 +45,16 @@ internal sealed class TimelineStore(TimelineOptions options)
 
     public bool IsSaved => _unsaved.Count == 0 && Coverage.IsSaved;
 
+    /// <summary>Gets the number of recent holds that make a name busy.</summary>
+    private long BusyCount => BusyHolds * (_backlog is var (since, _) ? Math.Max(1, (Now - since) / 1000) : 1);
+
     public NameTimeline? Find(string name) => _names.GetValueOrDefault(name);
+
+    /// <summary>
+    /// Called when this member will apply the writes since a time all at once. That must not make a quiet name busy, because a summary
+    /// would replace the exact entries of the other members. So for a while, only the average since that time counts.
+    /// </summary>
+    public void ExpectBacklog(long since, long now) => _backlog = (Math.Min(since, _backlog?.Since ?? since), now + BacklogMilliseconds);
 
     /// <summary>Adds a record that this member has just observed.</summary>
     public void Add(string name, TimelineRecord record)
@@ -70,7 +83,7 @@ internal sealed class TimelineStore(TimelineOptions options)
         }
 
         Merge(timeline, record);
-        if (count % UnsummarizedMax == 0 && _recentHolds.ContainsKey(timeline))
+        if (count % UnsummarizedMax == 0 && count >= BusyCount && _recentHolds.ContainsKey(timeline))
         {
             Summarize(timeline, first);
         }
@@ -83,8 +96,13 @@ internal sealed class TimelineStore(TimelineOptions options)
     public void Tick(long now)
     {
         Now = now;
-        SummarizeBusyNames();
-        _recentHolds.Clear();
+        SummarizeBusyNames(BusyCount);
+        if (!(now < _backlog?.Until))
+        {
+            _backlog = null;
+            _recentHolds.Clear();
+        }
+
         _newNames.Clear();
         if (Math.Abs(now - _expiredAt) >= ExpiryIntervalMilliseconds)
         {
@@ -179,11 +197,11 @@ internal sealed class TimelineStore(TimelineOptions options)
     private void MarkUnsaved(NameTimeline timeline, long revision) =>
         (_unsaved.GetValueOrDefault(timeline) ?? (_unsaved[timeline] = [])).Add(revision);
 
-    private void SummarizeBusyNames()
+    private void SummarizeBusyNames(long busyCount)
     {
         foreach (var (timeline, (first, count)) in _recentHolds)
         {
-            if (count >= BusyHolds && timeline.Records.Count > BusyRecords)
+            if (count >= busyCount && timeline.Records.Count > BusyRecords)
             {
                 Summarize(timeline, first);
             }
@@ -201,7 +219,7 @@ internal sealed class TimelineStore(TimelineOptions options)
     /// <summary>Frees a tenth of the size, so that its pass over all records is rare.</summary>
     private void MakeRoom()
     {
-        SummarizeBusyNames();
+        SummarizeBusyNames(BusyHolds);
         FairShares.Shrink(_names.Values, options.Bytes / 10 * 9, Now, Coverage);
         ChangeAll(static timeline => timeline.Trim());
     }

@@ -73,6 +73,18 @@ internal sealed partial class TimelineRecorder(TimelineStore store, ITimelineHos
         }
     }
 
+    /// <summary>Called when other members may know more since a time, and this one may apply writes late.</summary>
+    public void OnMissed(long since, long now)
+    {
+        // A new member skips the writes from before it joined.
+        if (since > 0)
+        {
+            store.ExpectBacklog(since, now);
+        }
+
+        Missed(since);
+    }
+
     private void Record(Replica replica, TimelineInput input)
     {
         switch (input)
@@ -89,7 +101,7 @@ internal sealed partial class TimelineRecorder(TimelineStore store, ITimelineHos
                 replica.Leaders.OnLost(input.Time);
                 break;
             case LeaderFoundInput found when replica.Leaders.OnFound(found) is { } since:
-                Missed(since);
+                OnMissed(since, input.Time);
                 break;
             case StoppedInput:
                 Publish(replica);
@@ -112,7 +124,7 @@ internal sealed partial class TimelineRecorder(TimelineStore store, ITimelineHos
             replica.Keys = new KeyRecorder(new RecordWriter(store, _limit), _holders, _causes);
             if (store.Coverage.Begin(replica.Feed.Partition, reset.Time) is var previous && previous < reset.Time)
             {
-                Missed(previous);
+                OnMissed(previous, reset.Time);
             }
 
             replica.Keys.Scan(reset.View, reset.Time, Stopping);

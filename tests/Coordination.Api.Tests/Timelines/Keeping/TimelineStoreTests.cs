@@ -77,6 +77,26 @@ public sealed class TimelineStoreTests
         Assert.Equal([100, 1], _store.Find("locks/a")!.Records.Select(static record => record.Count));
     }
 
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(5000, true)]
+    public void A_backlog_is_summarized_only_if_its_name_was_busy_on_average(int holds, bool isBusy)
+    {
+        _store.ExpectBacklog(Midnight - 100_000, Midnight);
+
+        for (var token = 1; token <= holds; token++)
+        {
+            _store.Add("locks/a", Hold(token, token, $"p{token % 2}"));
+            TickEachSecond(token);
+        }
+
+        _store.Tick(Midnight + 6000);
+        _store.Tick(Midnight + 60_000);
+        _store.Tick(Midnight + 61_000);
+
+        Assert.Equal(isBusy, _store.Find("locks/a")!.Records.Any(static record => record.IsSummary));
+    }
+
     [Fact]
     public void A_flood_pushes_out_neither_another_application_nor_its_own_abnormal_endings()
     {
