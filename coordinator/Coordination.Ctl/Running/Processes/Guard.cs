@@ -71,7 +71,7 @@ internal sealed class Guard : IDisposable
         return isSet;
     }
 
-    /// <summary>Adds a process group, or a descendant. Returns false if the guard has ended.</summary>
+    /// <summary>Adds a process group, or a descendant; 0 adds none. Returns false if the guard has ended.</summary>
     public Task<bool> TryAddAsync(int id) => TryOrderAsync(0, id);
 
     /// <summary>Ends a guard of descendants, and lets them continue.</summary>

@@ -26,8 +26,11 @@ internal static class GuardProcess
 
     private const long NanosecondsPerSecond = 1_000_000_000;
 
-    /// <summary>The time after the deadline in which a guard of descendants can find the newest ones.</summary>
-    private const long LastScanNanoseconds = 25_000_000;
+    /// <summary>The time after the deadline in which a guard of descendants can suspend them.</summary>
+    private const long SuspendNanoseconds = 25_000_000;
+
+    /// <summary>The time that it then has to find the newest ones.</summary>
+    private const long KillNanoseconds = 5 * NanosecondsPerSecond;
 
     /// <summary>
     /// Reads commands, and acknowledges each with one byte. A command is two 64-bit numbers: the deadline in nanoseconds since boot, and an
@@ -47,7 +50,7 @@ internal static class GuardProcess
         // A struct sigevent: a value of 8 bytes, the signal, and zeros for SIGEV_SIGNAL.
         Check(timer_create(CLOCK_BOOTTIME, [0, 0, SIGKILL, .. new int[OpaqueLength]], out var timer));
         using var tied = guardsDescendants ? new TiedProcesses(new ProcessTree(getppid())) : null;
-        using var lastScan = tied is null ? null : new Timer(_ => Exit(tied));
+        using var killing = tied is null ? null : new Timer(_ => Exit(timer, tied));
         using var input = Console.OpenStandardInput();
         using var output = Console.OpenStandardOutput();
         Span<long> order = stackalloc long[2];
@@ -64,9 +67,8 @@ internal static class GuardProcess
 
                 if (order[0] != 0)
                 {
-                    var (seconds, rest) = Math.DivRem(order[0] + (tied is null ? 0 : LastScanNanoseconds), NanosecondsPerSecond);
-                    Check(timer_settime(timer, TIMER_ABSTIME, [0, 0, seconds, rest], 0));
-                    lastScan?.Change(GetTimeUntil(order[0]), Timeout.InfiniteTimeSpan);
+                    SetTimer(timer, order[0] + (tied is null ? 0 : SuspendNanoseconds));
+                    killing?.Change(GetTimeUntil(order[0]), Timeout.InfiniteTimeSpan);
                 }
 
                 if (order[1] != 0 && tied is not null)
@@ -87,15 +89,24 @@ internal static class GuardProcess
             // coordctl has ended without reading a confirmation.
         }
 
-        return Exit(tied);
+        return Exit(timer, tied);
     }
 
     private static TimeSpan GetTimeUntil(long deadline) =>
         Durations.TimerDue(TimeSpan.FromTicks(Math.Max(0, deadline - BootClock.GetNanoseconds()) / TimeSpan.NanosecondsPerTick));
 
-    private static int Exit(TiedProcesses? tied)
+    private static void SetTimer(nint timer, long deadline) =>
+        Check(timer_settime(timer, TIMER_ABSTIME, [0, 0, deadline / NanosecondsPerSecond, deadline % NanosecondsPerSecond], 0));
+
+    private static int Exit(nint timer, TiedProcesses? tied)
     {
-        tied?.Suspend();
+        if (tied is not null)
+        {
+            tied.Suspend();
+            SetTimer(timer, BootClock.GetNanoseconds() + KillNanoseconds);
+            tied.Kill();
+        }
+
         return kill(0, SIGKILL);
     }
 

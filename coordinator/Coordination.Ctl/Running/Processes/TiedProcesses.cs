@@ -4,7 +4,8 @@ namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
 /// Makes the kernel kill the processes of a tree when this process ends. Their process group belongs to the caller of coordctl, so each has
-/// its own <see cref="ExitPipe"/>. A new one gets it within <see cref="Interval"/>. Disposal lets them outlive this process. Thread-safe.
+/// its own <see cref="ExitPipe"/>. A new one gets it within <see cref="Interval"/>. <see cref="Kill"/> also reaches those without a pipe.
+/// Disposal lets them outlive this process. Thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class TiedProcesses : IDisposable
@@ -18,6 +19,7 @@ internal sealed class TiedProcesses : IDisposable
     private readonly Dictionary<int, int[]> _pipes = [];
     private readonly ProcessTree _tree;
     private readonly Timer _scans;
+    private volatile List<int> _running = [];
     private int _program;
     private bool _isDisposed;
 
@@ -33,17 +35,23 @@ internal sealed class TiedProcesses : IDisposable
         lock (_lock)
         {
             Tie(_program = program);
+            _running = [.. _running, program];
         }
     }
 
-    /// <summary>Ties and suspends all processes, so that none can start another one before this process ends.</summary>
-    public void Suspend()
+    /// <summary>Suspends the known processes. It is quick, because it does not read the tree.</summary>
+    public void Suspend() => Send(_running, Libc.SIGSTOP);
+
+    /// <summary>Kills all processes. It suspends them first, so that none can start another one that is not found.</summary>
+    public void Kill()
     {
         HashSet<int> suspended = [];
         while (Scan().FindAll(suspended.Add) is [_, ..] found)
         {
-            found.ForEach(static process => _ = Libc.kill(process, Libc.SIGSTOP));
+            Send(found, Libc.SIGSTOP);
         }
+
+        Send(_running, Libc.SIGKILL);
     }
 
     public void Dispose()
@@ -51,20 +59,22 @@ internal sealed class TiedProcesses : IDisposable
         _scans.Dispose();
         lock (_lock)
         {
-            _isDisposed = true;
+            (_isDisposed, _running) = (true, []);
             _pipes.Keys.ToList().ForEach(Untie);
         }
     }
 
-    /// <summary>Ties new processes, and returns all tied ones that run. They are still found after the tree's root has ended.</summary>
+    private static void Send(List<int> processes, int signal) => processes.ForEach(process => _ = Libc.kill(process, signal));
+
+    /// <summary>Ties the new processes, and returns all. The known ones are still found after the root of the tree has ended.</summary>
     private List<int> Scan()
     {
         lock (_lock)
         {
-            var running = _isDisposed ? [] : _tree.Read(_pipes.Keys).ConvertAll(static process => process.Id);
+            var running = _isDisposed ? [] : _tree.Read(_running).ConvertAll(static process => process.Id);
             _pipes.Keys.Except([_program, .. running]).ToList().ForEach(Untie);
             running.ForEach(Tie);
-            return running.FindAll(_pipes.ContainsKey);
+            return _running = running;
         }
     }
 
