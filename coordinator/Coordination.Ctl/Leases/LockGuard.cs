@@ -28,6 +28,8 @@ internal sealed class LockGuard(LockHandle handle, TimeSpan timeToLive) : IAsync
 
     public Task AddAsync(int program) => _guard.TryAddAsync(program);
 
+    public async Task<bool> HasEndedAsync() => !await _guard.TryAddAsync(0);
+
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();

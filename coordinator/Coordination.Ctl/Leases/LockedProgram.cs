@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Recipes;
@@ -58,14 +59,31 @@ internal static class LockedProgram
             }
         }
 
-        return program.ExitCode == 0 ? ExitCode.Success : throw new CommandException(ExitCode.Error, $"exit status {program.ExitCode}");
+        if (program.ExitCode == 0)
+        {
+            return ExitCode.Success;
+        }
+
+        var cause = OperatingSystem.IsLinux() && program.ExitCode == Killed && await guard!.HasEndedAsync()
+            ? ", because its guard process was killed"
+            : "";
+        handle.Explain(RevocationReason.Failed($"the program exited with code {program.ExitCode}{cause}"));
+        throw new CommandException(ExitCode.Error, $"exit status {program.ExitCode}{cause}");
 
         // A late renewal can save the lease after the guard's deadline.
         bool IsLost() => handle.IsLost || (OperatingSystem.IsLinux() && guard!.IsExpired);
     }
 
-    private static async Task<CommandException> DescribeLossAsync(LockHandle handle, string effect) => new(
-        ExitCode.Error, $"the lock was lost ({(handle.IsLost ? await handle.FindLossReasonAsync() : "renewed too late")}), {effect}");
+    private static async Task<CommandException> DescribeLossAsync(LockHandle handle, string effect)
+    {
+        if (!handle.IsLost)
+        {
+            handle.Explain(RevocationReason.Expired);
+            return new(ExitCode.Error, $"the lock was lost (its lease was renewed too late), {effect}");
+        }
+
+        return new(ExitCode.Error, $"the lock was lost ({await handle.FindLossReasonAsync()}), {effect}");
+    }
 
     /// <summary>Returns whether a signal has ended the program, and descendants of the program are still running.</summary>
     [SupportedOSPlatform("linux")]

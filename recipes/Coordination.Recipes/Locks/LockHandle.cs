@@ -104,6 +104,9 @@ public sealed class LockHandle : ILockHandle
         return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _hold.ReleaseAsync() : ValueTask.CompletedTask;
     }
 
+    /// <inheritdoc cref="LockHold.Explain"/>
+    internal void Explain(RevocationReason reason) => _hold.Explain(reason);
+
     /// <inheritdoc cref="LossReasons.FindAsync"/>
     internal Task<string> FindLossReasonAsync() => _ownership.FindLossReasonAsync();
 }

@@ -44,6 +44,15 @@ internal sealed class LockHold
     /// <summary>Gets the telemetry of the wait that has led to this hold.</summary>
     public LockTelemetry Telemetry { get; init; }
 
+    /// <summary>Sets the reason that the release gives. It has no effect with the caller's lease.</summary>
+    public void Explain(RevocationReason reason)
+    {
+        if (_hasBorrowedLease)
+        {
+            _entry.Session.Reason = reason;
+        }
+    }
+
     public ValueTask ReleaseAsync()
     {
         Limit?.Stop();

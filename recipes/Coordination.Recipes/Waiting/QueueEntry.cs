@@ -124,7 +124,8 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// </summary>
     public async ValueTask EndLoanAsync()
     {
-        if (!IsSettled || !session.TryBeginReturn())
+        // Only a revocation can carry a reason.
+        if (!IsSettled || session.Reason is not null || !session.TryBeginReturn())
         {
             Forget();
             await session.DisposeAsync().ConfigureAwait(false);

@@ -131,6 +131,7 @@ public sealed class LeaseSession : IAsyncDisposable
         {
             if (TryEndLoan())
             {
+                _lender.Reason = Reason;
                 await _lender.RevokeAsync(cause).ConfigureAwait(false);
             }
 

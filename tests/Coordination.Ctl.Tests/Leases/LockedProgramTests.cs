@@ -14,6 +14,8 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
     /// <summary>The guard has a pipe for itself and for each process. The flags of both ends include O_ASYNC.</summary>
     private const string CountPipeEnds = "cat /proc/$guard/fdinfo/* | grep -c '^flags:.*2000[01]$'";
 
+    private const string AwaitPipe = $"until [ $({CountPipeEnds}) -ge 4 ]; do sleep 0.05; done";
+
     private readonly string _lockFile = Path.GetTempFileName();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -92,7 +94,7 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
 
     [Theory]
     [InlineData("frozen", "kill -STOP $PPID; while :; do sleep 600 & sleep 0.2; done")]
-    [InlineData("all-frozen", $"until [ $({CountPipeEnds}) -ge 4 ]; do sleep 0.05; done; kill -STOP $guard $PPID; exec sleep 600")]
+    [InlineData("all-frozen", $"{AwaitPipe}; kill -STOP $guard $PPID; exec sleep 600")]
     public async Task The_program_of_a_frozen_coordctl_is_gone_before_the_next_holder_starts(string name, string script)
     {
         await using var client = new CoordinationClient(server.Url);
@@ -105,6 +107,50 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         run.Send(Signal.Continue);
         await run.Prints("so the program was killed");
         Assert.Equal(1, await run.Exits());
+    }
+
+    [Fact]
+    public async Task More_descendants_than_the_guard_has_pipes_end_with_a_killed_coordctl()
+    {
+        await using var run = Run("many", $"exec 9>{_lockFile}; flock 9; for i in $(seq 300); do sleep 600 & done; echo holds; wait");
+        await run.Prints("holds");
+
+        run.Send(Signal.Killed);
+
+        await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
+    }
+
+    [Theory]
+    [InlineData("fails", "exit 3", "code 3")]
+    [InlineData("unguarded", $"{PrintGuard}; {AwaitPipe}; kill -9 $guard; exec sleep 600", "code 137, because its guard process")]
+    public async Task The_timeline_has_the_failure_of_the_program(string name, string script, string expected)
+    {
+        await using var run = Run(name, script);
+
+        Assert.Equal(1, await run.Exits());
+
+        await CtlProgram.RunUntil($"failed: the program exited with {expected}", server.Url, "history", name);
+    }
+
+    [Fact]
+    public async Task A_closed_pipe_ends_its_writer()
+    {
+        await using var run = Run("pipe", "while :; do echo x; done | head -n 1");
+
+        Assert.Equal(0, await run.Exits());
+    }
+
+    [Fact]
+    public async Task The_PATH_comes_before_the_current_folder_and_an_error_has_its_cause()
+    {
+        var folder = Directory.CreateTempSubdirectory().FullName;
+        var command = $"{CtlProgram.Path} --endpoints={server.Url} {string.Join(' ', CtlProgram.Patience)} lock path --";
+        var script = $"cd {folder}; echo false > true; {command} true && echo found; {command} ./true; rm -r {folder}";
+        await using var run = new RunningProgram("sh", ["-c", script]);
+
+        await run.Prints("found");
+        await run.Prints("Permission denied");
+        Assert.Equal(0, await run.Exits());
     }
 
     [Fact]
