@@ -11,9 +11,9 @@ internal static class Program
 {
     public static async Task<int> Main(string[] arguments)
     {
-        if (OperatingSystem.IsLinux() && arguments is [GuardProcess.Argument, ..])
+        if (OperatingSystem.IsLinux() && arguments is [GuardProcess.Argument])
         {
-            return GuardProcess.Run(guardsDescendants: arguments is [_, GuardProcess.DescendantsArgument]);
+            return GuardProcess.Run();
         }
 
         HomeDirectory.Ensure();

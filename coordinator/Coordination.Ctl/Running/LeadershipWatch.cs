@@ -41,7 +41,7 @@ internal sealed class LeadershipWatch : IAsyncDisposable
                 _ = _ending.CancelAsync();
             }
         }
-        while (!leadership.IsLost && await group.Guard.TrySetDeadlineAsync(() => leadership.Remaining));
+        while (!leadership.IsLost && await group.TrySetDeadlineAsync(() => leadership.Remaining));
 
         if (leadership.IsLost)
         {

@@ -25,7 +25,7 @@ internal sealed class Supervisor(
             try
             {
                 await using var group = new ProgramGroup(children);
-                await group.Guard.AwaitStartAsync();
+                await group.AwaitGuardAsync();
                 leadership = settings.Election is { } election ? await CampaignAsync(election) : null;
                 signals.Stopping.ThrowIfCancellationRequested();
                 if (await RunOnceAsync(group, leadership, sessions) is { } exitCode)
@@ -75,7 +75,7 @@ internal sealed class Supervisor(
                 await Task.Delay(settings.TimeToLive / 30, signals.Stopping);
             }
 
-            if (!await group.Guard.TrySetDeadlineAsync(() => leadership.Remaining) || leadership.IsLost)
+            if (!await group.TrySetDeadlineAsync(() => leadership.Remaining) || leadership.IsLost)
             {
                 return null;
             }
@@ -94,11 +94,11 @@ internal sealed class Supervisor(
         var failure = leadership is null ? CancellationToken.None : instance.Critical;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending, handover, failure);
         await Task.WhenAny(program.Exit, AwaitCancellationAsync(stop.Token));
-        var reason = ending.IsCancellationRequested || group.Guard.IsExpired ? "has ended or could not be renewed"
+        var reason = ending.IsCancellationRequested || group.IsExpired ? "has ended or could not be renewed"
             : handover.IsCancellationRequested ? "is handed over"
             : failure.IsCancellationRequested ? "needs a program whose check passes"
             : null;
-        if (ending.IsCancellationRequested || group.Guard.IsExpired)
+        if (ending.IsCancellationRequested || group.IsExpired)
         {
             leadership?.Explain(RevocationReason.Expired);
         }

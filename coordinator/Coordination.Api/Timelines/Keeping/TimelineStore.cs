@@ -11,7 +11,10 @@ internal sealed class TimelineStore(TimelineOptions options)
     /// <summary>The names that the routine holds of one owner can add between two ticks. It bounds the work for one-time names.</summary>
     public const int NewNamesMax = 200;
 
-    /// <summary>A name is busy if it gets this many routine holds between two ticks, and has more than a few records.</summary>
+    /// <summary>
+    /// A name is busy if it gets this many routine holds per second of a whole period, and has more than a few records. A shorter period
+    /// would take the writes after a short pause of this member for a burst.
+    /// </summary>
     private const int BusyHolds = 5;
     private const int BusyRecords = 32;
 
@@ -28,7 +31,7 @@ internal sealed class TimelineStore(TimelineOptions options)
     private readonly Dictionary<NameTimeline, (long FirstRevision, int Count)> _recentHolds = [];
     private readonly Dictionary<NameTimeline, HashSet<long>> _unsaved = [];
     private readonly Dictionary<string, int> _newNames = new(StringComparer.Ordinal);
-    private (long Since, long Until)? _backlog;
+    private (long Since, long Until) _period;
     private long _expiredAt;
 
     public Coverage Coverage { get; } = new();
@@ -46,15 +49,15 @@ internal sealed class TimelineStore(TimelineOptions options)
     public bool IsSaved => _unsaved.Count == 0 && Coverage.IsSaved;
 
     /// <summary>Gets the number of recent holds that make a name busy.</summary>
-    private long BusyCount => BusyHolds * (_backlog is var (since, _) ? Math.Max(1, (Now - since) / 1000) : 1);
+    private long BusyCount => BusyHolds * (_period.Until - _period.Since) / 1000;
 
     public NameTimeline? Find(string name) => _names.GetValueOrDefault(name);
 
     /// <summary>
     /// Called when this member will apply the writes since a time all at once. That must not make a quiet name busy, because a summary
-    /// would replace the exact entries of the other members. So for a while, only the average since that time counts.
+    /// would replace the exact entries of the other members. So the current period begins at that time.
     /// </summary>
-    public void ExpectBacklog(long since, long now) => _backlog = (Math.Min(since, _backlog?.Since ?? since), now + BacklogMilliseconds);
+    public void ExpectBacklog(long since, long now) => _period = (Math.Min(since, _period.Since), now + BacklogMilliseconds);
 
     /// <summary>Adds a record that this member has just observed.</summary>
     public void Add(string name, TimelineRecord record)
@@ -97,9 +100,9 @@ internal sealed class TimelineStore(TimelineOptions options)
     {
         Now = now;
         SummarizeBusyNames(BusyCount);
-        if (!(now < _backlog?.Until))
+        if (_period.Until - now is <= 0 or > BacklogMilliseconds)
         {
-            _backlog = null;
+            _period = (now, now + BusyWindowMilliseconds);
             _recentHolds.Clear();
         }
 
@@ -219,7 +222,7 @@ internal sealed class TimelineStore(TimelineOptions options)
     /// <summary>Frees a tenth of the size, so that its pass over all records is rare.</summary>
     private void MakeRoom()
     {
-        SummarizeBusyNames(BusyHolds);
+        SummarizeBusyNames(BusyHolds * BusyWindowMilliseconds / 1000);
         FairShares.Shrink(_names.Values, options.Bytes / 10 * 9, Now, Coverage);
         ChangeAll(static timeline => timeline.Trim());
     }

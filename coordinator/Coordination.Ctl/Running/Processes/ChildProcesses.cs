@@ -42,7 +42,7 @@ internal sealed class ChildProcesses
             : new CommandException(NotFound, $"the program {GoText.Quote(program)} was not found{(isPath ? "" : " in $PATH")}"));
     }
 
-    /// <summary>Starts a process with the standard streams of this one, and returns its id. The caller must reap it.</summary>
+    /// <summary>Starts a process with the standard streams of this one.</summary>
     /// <param name="path">The file of the program.</param>
     /// <param name="arguments">The arguments, beginning with the name of the program.</param>
     /// <param name="variables">The whole environment.</param>
@@ -50,8 +50,9 @@ internal sealed class ChildProcesses
     /// <param name="blocked">The signals that the process does not receive.</param>
     /// <param name="channel">A file that replaces the standard input and output; null for none.</param>
     /// <exception cref="CommandException">The process cannot be started.</exception>
-    public static int Spawn(
-        string path, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, int group, int[] blocked, int? channel)
+    public ChildProcess Start(
+        string path, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, int group, int[] blocked,
+        int? channel = null)
     {
         Span<long> attributes = stackalloc long[OpaqueLength];
         _ = posix_spawnattr_init(attributes);
@@ -70,22 +71,15 @@ internal sealed class ChildProcesses
         }
 
         string?[] environment = [.. variables.Select(static variable => $"{variable.Key}={variable.Value}"), null];
-        var error = posix_spawn(out var id, path, actions, attributes, [.. arguments, null], environment);
-        _ = posix_spawn_file_actions_destroy(actions);
-        return error == 0
-            ? id
-            : throw new CommandException(CannotExecute, $"cannot start {GoText.Quote(path)}: {Marshal.GetPInvokeErrorMessage(error)}");
-    }
-
-    /// <summary>Starts a process with the standard streams of this one.</summary>
-    /// <inheritdoc cref="Spawn"/>
-    public ChildProcess Start(
-        string path, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, int group, int[] blocked,
-        int? channel = null)
-    {
         lock (_running)
         {
-            var id = Spawn(path, arguments, variables, group, blocked, channel);
+            var error = posix_spawn(out var id, path, actions, attributes, [.. arguments, null], environment);
+            _ = posix_spawn_file_actions_destroy(actions);
+            if (error != 0)
+            {
+                throw new CommandException(CannotExecute, $"cannot start {GoText.Quote(path)}: {Marshal.GetPInvokeErrorMessage(error)}");
+            }
+
             _running[id] = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
             Monitor.Pulse(_running);
             return new ChildProcess(id, _running[id].Task);

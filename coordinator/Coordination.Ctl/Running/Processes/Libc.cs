@@ -16,7 +16,6 @@ internal static partial class Libc
     public const int SIGPIPE = 13;
     public const int SIGTERM = 15;
     public const int SIGCHLD = 17;
-    public const int SIGSTOP = 19;
     public const int SIGTSTP = 20;
     public const int SIGTTIN = 21;
     public const int SIGTTOU = 22;
@@ -55,9 +54,6 @@ internal static partial class Libc
 
     [LibraryImport("libc")]
     public static partial int getpgrp();
-
-    [LibraryImport("libc")]
-    public static partial int getppid();
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int waitpid(int process, out int status, int options);

@@ -6,8 +6,8 @@ using Coordination.Client;
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// The descendants of a process that start after this object, in any process group. Earlier ones are left alone, such as a sidecar that a
-/// script started before <c>exec coordctl</c>. Orphans stay in the tree while its root is a subreaper. Thread-safe.
+/// The descendants of this process that start after this object, in any process group. Earlier ones are left alone, such as a sidecar that
+/// a script started before <c>exec coordctl</c>. Orphans stay in the tree while this process is a subreaper. Thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ProcessTree
@@ -18,15 +18,9 @@ internal sealed class ProcessTree
     /// <summary>The wait for killed processes is limited, because they can hang in the kernel.</summary>
     private static readonly TimeSpan KillMax = TimeSpan.FromSeconds(5);
 
-    private readonly int _root;
     private readonly HashSet<int> _earlier = [];
 
-    /// <param name="root">The root; by default, this process.</param>
-    public ProcessTree(int? root = null)
-    {
-        _root = root ?? Environment.ProcessId;
-        _earlier = [.. Read().Select(static process => process.Id)];
-    }
+    public ProcessTree() => _earlier = [.. Read().Select(static process => process.Id)];
 
     /// <summary>Makes this process a subreaper, and returns a new tree. The caller must reap the orphans.</summary>
     public static ProcessTree AdoptOrphans()
@@ -59,8 +53,7 @@ internal sealed class ProcessTree
     }
 
     /// <summary>Returns the processes that have not exited.</summary>
-    /// <param name="known">Processes that count with their descendants, even if they have left the tree.</param>
-    public List<(int Id, int Group)> Read(params IEnumerable<int> known)
+    public List<(int Id, int Group)> Read()
     {
         List<(int Id, int Group)> running = [];
 
@@ -71,15 +64,15 @@ internal sealed class ProcessTree
         }
 
         HashSet<int> seen = [.. _earlier];
-        Visit(known.Concat(ReadChildren(_root)));
+        Visit(Environment.ProcessId);
 
-        // The children of a process that exited during the first pass have moved to the root.
-        Visit(ReadChildren(_root));
+        // The children of a process that exited during the first pass have moved to this one.
+        Visit(Environment.ProcessId);
         return running;
 
-        void Visit(IEnumerable<int> processes)
+        void Visit(int parent)
         {
-            foreach (var id in processes.Where(seen.Add))
+            foreach (var id in ReadChildren(parent).Where(seen.Add))
             {
                 // The state, the parent and the group follow the name, which can contain any character (proc(5)).
                 var fields = ReadOr("", () => File.ReadAllText($"/proc/{id}/stat")).Split(") ")[^1].Split(' ');
@@ -90,7 +83,7 @@ internal sealed class ProcessTree
                     running.Add((id, int.Parse(group, CultureInfo.InvariantCulture)));
                 }
 
-                Visit(ReadChildren(id));
+                Visit(id);
             }
         }
     }

@@ -98,6 +98,19 @@ public sealed class TimelineStoreTests
     }
 
     [Fact]
+    public void A_short_pause_of_the_member_does_not_make_a_name_busy()
+    {
+        for (var (token, time) = (1, 500); time <= 60_000; token++, time += 500)
+        {
+            var isPaused = time is > 41_000 and < 45_000;
+            _store.Add("locks/a", Hold(token, isPaused ? 45_000 : time, $"p{token % 3}"));
+            TickEachSecond(isPaused ? 1 : time);
+        }
+
+        Assert.Equal(120, _store.Find("locks/a")!.Records.Count);
+    }
+
+    [Fact]
     public void A_flood_pushes_out_neither_another_application_nor_its_own_abnormal_endings()
     {
         _store.Add("locks/quiet", Hold(1, 0, application: "quiet"));
