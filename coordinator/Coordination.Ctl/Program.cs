@@ -1,6 +1,7 @@
 using Coordination.Certificates;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Leases.Guarding;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Replication.Directories;
 using Grpc.Core;
@@ -14,6 +15,11 @@ internal static class Program
         if (OperatingSystem.IsLinux() && arguments is [GuardProcess.Argument])
         {
             return GuardProcess.Run();
+        }
+
+        if (OperatingSystem.IsLinux() && arguments is [LockGuardProcess.Argument, ..])
+        {
+            return await LockGuardProcess.RunAsync(arguments);
         }
 
         HomeDirectory.Ensure();

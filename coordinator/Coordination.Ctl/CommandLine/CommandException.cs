@@ -1,7 +1,7 @@
 namespace Coordination.Ctl.CommandLine;
 
 /// <summary>Ends a command with a message on the error output and an exit code.</summary>
-internal sealed class CommandException(int exitCode, string message) : Exception(message)
+internal sealed class CommandException(int exitCode, string message, Exception? cause = null) : Exception(message, cause)
 {
     public int ExitCode { get; } = exitCode;
 

@@ -31,8 +31,7 @@ internal static class ExecutedProgram
             BrokenPipes ??= HandleBrokenPipes();
         }
 
-        var path = OperatingSystem.IsWindows() ? null : Find(command[0]);
-        var start = new ProcessStartInfo(path ?? command[0], command.Skip(1));
+        var start = new ProcessStartInfo(OperatingSystem.IsWindows() ? command[0] : Locate(command[0]), command.Skip(1));
         foreach ((var name, var value) in variables)
         {
             start.Environment[name] = value;
@@ -44,17 +43,41 @@ internal static class ExecutedProgram
         }
         catch (Win32Exception failure)
         {
-            var cause = path is null ? "executable file not found in $PATH" : Marshal.GetPInvokeErrorMessage(failure.NativeErrorCode);
-            throw new CommandException(ExitCode.Error, $"exec: {GoText.Quote(command[0])}: {cause}");
+            throw OperatingSystem.IsWindows() ? DescribeMissing(command[0]) : DescribeFailure(command[0], failure.NativeErrorCode);
         }
     }
 
-    /// <summary>Finds a program as a shell does. .NET would prefer the folder of coordctl and the current one to the PATH.</summary>
+    /// <summary>Returns the file of a program. After the PATH come the folder of coordctl and the current one, as in 0.3.0.</summary>
+    /// <exception cref="CommandException">The program does not exist.</exception>
     [UnsupportedOSPlatform("windows")]
-    private static string? Find(string program) => program.Contains('/', StringComparison.Ordinal)
-        ? Path.Combine(Environment.CurrentDirectory, program)
-        : Environment.GetEnvironmentVariable("PATH")?.Split(':').Select(folder => Path.GetFullPath(Path.Combine(".", folder, program)))
-            .FirstOrDefault(static file => File.Exists(file) && File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute));
+    public static string Locate(string program)
+    {
+        string[] folders = [.. Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? [], AppContext.BaseDirectory, ""];
+        var file = program.Contains('/', StringComparison.Ordinal)
+            ? program
+            : folders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(IsExecutable) ?? throw DescribeMissing(program);
+        return Path.IsPathRooted(file) ? file : Path.Combine(Environment.CurrentDirectory, file);
+    }
+
+    public static CommandException DescribeFailure(string program, int error) =>
+        new(ExitCode.Error, $"exec: {GoText.Quote(program)}: {Marshal.GetPInvokeErrorMessage(error)}");
+
+    private static CommandException DescribeMissing(string program) =>
+        new(ExitCode.Error, $"exec: {GoText.Quote(program)}: executable file not found in $PATH");
+
+    [UnsupportedOSPlatform("windows")]
+    private static bool IsExecutable(string file)
+    {
+        try
+        {
+            return File.Exists(file) && File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The target of a link is missing or hidden.
+            return false;
+        }
+    }
 
     /// <summary>The runtime ignores SIGPIPE, and programs would inherit that. They do not inherit a handler.</summary>
     [SupportedOSPlatform("linux")]

@@ -30,7 +30,7 @@ internal static class LockCommand
                 invocation.Client.Root, parsed[0], log, () => mutex.AcquireAsync(signals.Stopping));
             return parsed.Count == 1
                 ? await HoldAsync(invocation, handle, log, signals.Stopping)
-                : await LockedProgram.RunAsync([.. parsed.Arguments.Skip(1)], handle, options.TimeToLive, signals.Stopping);
+                : await new LockedProgram([.. parsed.Arguments.Skip(1)], handle, options.TimeToLive).RunAsync(signals.Stopping);
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {

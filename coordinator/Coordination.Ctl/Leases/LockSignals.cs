@@ -35,14 +35,8 @@ internal sealed class LockSignals : IDisposable
     /// <summary>Gets a task that completes when coordctl must stop the program.</summary>
     public Task Stopping => _stopping.Task;
 
-    /// <summary>Forwards SIGUSR1 and SIGUSR2 to the program, and reaps the program's orphans when they exit.</summary>
-    [SupportedOSPlatform("linux")]
-    public void Attach(int program)
-    {
-        _program.SetResult(program);
-        _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => ProcessTree.ReapChildren(except: program)));
-        ProcessTree.ReapChildren(except: program);
-    }
+    /// <summary>Forwards SIGUSR1 and SIGUSR2 to the program.</summary>
+    public void Attach(int program) => _program.SetResult(program);
 
     public void Dispose() => _registrations.ForEach(static registration => registration.Dispose());
 

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Leases.Guarding;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Recipes;
 
@@ -11,95 +11,120 @@ namespace Coordination.Ctl.Leases;
 /// Runs a program while a lock is held. Unlike the program of <c>coordctl run</c>, it shares the terminal and the process group. A program
 /// that ends normally can leave a daemon behind, as with etcdctl. In every other case, all its descendants end before the release.
 /// </summary>
-internal static class LockedProgram
+internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle handle, TimeSpan timeToLive)
 {
-    /// <summary>The exit code after SIGKILL.</summary>
-    private const int Killed = 137;
-
     /// <summary>A signal to the whole process group can end the program before the signal handler of coordctl runs.</summary>
     private static readonly TimeSpan SignalDelayMax = TimeSpan.FromMilliseconds(500);
 
+    private readonly Dictionary<string, string> _variables = new()
+    {
+        ["ETCD_LOCK_KEY"] = handle.Key.ToString(),
+        ["ETCD_LOCK_REV"] = $"{handle.FencingToken.Value}",
+    };
+
+    /// <summary>The reason for the timeline, if it is not the message of the error.</summary>
+    private RevocationReason? _reason;
+
     /// <summary>Returns when the program has ended normally, or was stopped with all its descendants.</summary>
     /// <exception cref="CommandException">The program has failed, or the lock was lost.</exception>
-    public static async Task<int> RunAsync(
-        IReadOnlyList<string> command, LockHandle handle, TimeSpan timeToLive, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         using var signals = new LockSignals();
-        await using var guard = OperatingSystem.IsLinux() ? new LockGuard(handle, timeToLive) : null;
-        await (OperatingSystem.IsLinux() ? guard!.StartAsync() : Task.CompletedTask);
         cancellationToken.ThrowIfCancellationRequested();
-        if (IsLost())
+        try
         {
-            throw await DescribeLossAsync(handle, "so the program was not started");
-        }
-
-        var tree = OperatingSystem.IsLinux() ? ProcessTree.AdoptOrphans() : null;
-        using var program = ExecutedProgram.Start(command, new Dictionary<string, string>
-        {
-            ["ETCD_LOCK_KEY"] = handle.Key.ToString(),
-            ["ETCD_LOCK_REV"] = $"{handle.FencingToken.Value}",
-        });
-
-        if (OperatingSystem.IsLinux())
-        {
-            await guard!.AddAsync(program.Id);
-            signals.Attach(program.Id);
-        }
-
-        await Task.WhenAny(program.WaitForExitAsync(handle.LostToken), signals.Stopping);
-        if (!program.HasExited || IsLost() || (OperatingSystem.IsLinux() && await HasAbandonedWorkAsync(program, tree!, signals)))
-        {
-            var hasEnded = program.HasExited && program.ExitCode != Killed;
-            await (OperatingSystem.IsLinux() ? StopAsync(tree!, IsLost) : Task.CompletedTask);
-            program.Kill(entireProcessTree: true);
-            await program.WaitForExitAsync(CancellationToken.None);
-            if (IsLost())
-            {
-                throw await DescribeLossAsync(handle, hasEnded ? "possibly before the program ended" : "so the program was killed");
-            }
-        }
-
-        if (program.ExitCode == 0)
-        {
+            await (OperatingSystem.IsLinux() ? RunGuardedAsync(signals, cancellationToken) : RunUnguardedAsync(signals));
             return ExitCode.Success;
         }
-
-        var cause = OperatingSystem.IsLinux() && program.ExitCode == Killed && await guard!.HasEndedAsync()
-            ? ", because its guard process was killed"
-            : "";
-        handle.Explain(RevocationReason.Failed($"the program exited with code {program.ExitCode}{cause}"));
-        throw new CommandException(ExitCode.Error, $"exit status {program.ExitCode}{cause}");
-
-        // A late renewal can save the lease after the guard's deadline.
-        bool IsLost() => handle.IsLost || (OperatingSystem.IsLinux() && guard!.IsExpired);
-    }
-
-    private static async Task<CommandException> DescribeLossAsync(LockHandle handle, string effect)
-    {
-        if (!handle.IsLost)
+        catch (CommandException failure) when (!handle.IsLost)
         {
-            handle.Explain(RevocationReason.Expired);
-            return new(ExitCode.Error, $"the lock was lost (its lease was renewed too late), {effect}");
+            handle.Explain(_reason ?? RevocationReason.Failed(failure.Message));
+            throw;
         }
-
-        return new(ExitCode.Error, $"the lock was lost ({await handle.FindLossReasonAsync()}), {effect}");
     }
 
     /// <summary>Returns whether a signal has ended the program, and descendants of the program are still running.</summary>
     [SupportedOSPlatform("linux")]
-    private static async Task<bool> HasAbandonedWorkAsync(Process program, ProcessTree tree, LockSignals signals) =>
+    private static async Task<bool> HasAbandonedWorkAsync(int exitCode, ProcessTree tree, LockSignals signals) =>
         tree.Read().Count > 0
-        && (program.ExitCode is > ChildProcesses.Signalled and <= ChildProcesses.Signalled + Libc.SIGRTMAX
+        && (exitCode is > ChildProcesses.Signalled and <= ChildProcesses.Signalled + Libc.SIGRTMAX
             || await Task.WhenAny(signals.Received, Task.Delay(SignalDelayMax)) == signals.Received);
 
     [SupportedOSPlatform("linux")]
-    private static async Task StopAsync(ProcessTree tree, Func<bool> isLost)
+    private static async Task StopAsync(GuardedProgram guarded, ChildProcess program)
     {
-        if (!isLost() && tree.Send(Libc.SIGTERM))
+        if (!guarded.IsLost && guarded.Tree.Send(Libc.SIGTERM))
         {
-            await ProcessTree.WaitWhileAsync(() => !isLost() && tree.Read().Count > 0, OwnedWork.StopTimeout);
+            await ProcessTree.WaitWhileAsync(() => !guarded.IsLost && guarded.Tree.Read().Count > 0, OwnedWork.StopTimeout);
         }
 
-        await ProcessTree.KillAsync(() => tree.Send(Libc.SIGKILL));
+        await ProcessTree.KillAsync(() => guarded.Tree.Send(Libc.SIGKILL));
+
+        // The tree is empty where /proc belongs to another PID namespace.
+        program.Send(Libc.SIGKILL);
+        await program.Exit;
+    }
+
+    [SupportedOSPlatform("linux")]
+    private async Task RunGuardedAsync(LockSignals signals, CancellationToken cancellationToken)
+    {
+        await using var guarded = new GuardedProgram(command, _variables, handle, timeToLive);
+        await guarded.AwaitGuardAsync();
+        cancellationToken.ThrowIfCancellationRequested();
+        if (guarded.IsLost)
+        {
+            throw await DescribeLossAsync("so the program was not started");
+        }
+
+        var program = await guarded.StartAsync();
+        signals.Attach(program.Id);
+        await Task.WhenAny(program.Exit.WaitAsync(handle.LostToken), signals.Stopping);
+        var hasExited = program.Exit.IsCompleted;
+        if (!hasExited || guarded.IsLost || await HasAbandonedWorkAsync(await program.Exit, guarded.Tree, signals))
+        {
+            await StopAsync(guarded, program);
+            if (guarded.IsLost)
+            {
+                throw await DescribeLossAsync(DescribeEffect(hasExited && await program.Exit != GuardedProgram.Killed));
+            }
+        }
+
+        CheckExit(await program.Exit, guarded.HasLostGuard ? ", because its guard process was killed" : "");
+    }
+
+    private async Task RunUnguardedAsync(LockSignals signals)
+    {
+        using var program = ExecutedProgram.Start(command, _variables);
+        await Task.WhenAny(program.WaitForExitAsync(handle.LostToken), signals.Stopping);
+        var hasExited = program.HasExited;
+        if (!hasExited || handle.IsLost)
+        {
+            program.Kill(entireProcessTree: true);
+            await program.WaitForExitAsync(CancellationToken.None);
+            if (handle.IsLost)
+            {
+                throw await DescribeLossAsync(DescribeEffect(hasExited));
+            }
+        }
+
+        CheckExit(program.ExitCode, cause: "");
+    }
+
+    private static string DescribeEffect(bool hasExited) => hasExited ? "possibly before the program ended" : "so the program was killed";
+
+    private void CheckExit(int code, string cause)
+    {
+        if (code != 0)
+        {
+            _reason = RevocationReason.Failed($"the program exited with code {code}{cause}");
+            throw new CommandException(ExitCode.Error, $"exit status {code}{cause}");
+        }
+    }
+
+    private async Task<CommandException> DescribeLossAsync(string effect)
+    {
+        _reason = RevocationReason.Expired;
+        var reason = handle.IsLost ? await handle.FindLossReasonAsync() : "its lease was renewed too late";
+        return new CommandException(ExitCode.Error, $"the lock was lost ({reason}), {effect}");
     }
 }

@@ -7,14 +7,13 @@ namespace Coordination.Ctl.Tests.Leases;
 
 public sealed class LockedProgramTests(SharedServer server) : IClassFixture<SharedServer>, IDisposable
 {
-    /// <summary>Prints the id of the guard process.</summary>
-    private const string PrintGuard = "for child in $(cat /proc/$PPID/task/*/children); do "
-        + "grep -qxz __guard /proc/$child/cmdline && guard=$child; done; echo guard $guard";
+    /// <summary>Finds the parent of the program and its parent, and prints the first.</summary>
+    private const string PrintGuard = "guard=$PPID; coordctl=$(cut -d' ' -f4 /proc/$guard/stat); echo guard $guard";
 
-    /// <summary>The guard has a pipe for itself and for each process. The flags of both ends include O_ASYNC.</summary>
+    /// <summary>The guard has a pipe for each process. The flags of both ends include O_ASYNC.</summary>
     private const string CountPipeEnds = "cat /proc/$guard/fdinfo/* | grep -c '^flags:.*2000[01]$'";
 
-    private const string AwaitPipe = $"until [ $({CountPipeEnds}) -ge 4 ]; do sleep 0.05; done";
+    private const string AwaitPipe = $"until [ $({CountPipeEnds}) -ge 2 ]; do sleep 0.05; done";
 
     private readonly string _lockFile = Path.GetTempFileName();
 
@@ -72,29 +71,37 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await ExpectNoWorker();
     }
 
+    /// <summary>The descendants are so new that no scan has found them.</summary>
     [Theory]
-    [InlineData("killed", false)]
-    [InlineData("both-killed", true)]
-    public async Task The_program_and_its_descendants_end_with_a_killed_coordctl(string name, bool killsGuard)
+    [InlineData("killed", "$coordctl")]
+    [InlineData("group-killed", "0")]
+    public async Task The_program_and_its_descendants_end_with_a_killed_coordctl(string name, string target)
     {
-        await using var run = Run(name, $"exec 9>{_lockFile}; flock 9; (sleep 600 &); setsid sleep 600 & {PrintGuard}; wait");
-        var guard = (int)(await run.PrintsNumbers("guard "))[0];
+        await using var run = Run(
+            name, $"exec 9>{_lockFile}; flock 9; {PrintGuard}; (sleep 600 &); setsid -fw setsid -f sleep 600; kill -9 {target}");
+        await run.Prints("guard ");
 
-        string[] count = ["-c", $"guard={guard}; [ $({CountPipeEnds}) = 8 ]"];
+        await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
+    }
+
+    [Fact]
+    public async Task Hundreds_of_descendants_end_if_the_guard_is_killed_too()
+    {
+        await using var run = Run("many", $"exec 9>{_lockFile}; flock 9; for i in $(seq 300); do sleep 600 & done; {PrintGuard}; wait");
+        var guard = (int)(await run.PrintsNumbers("guard "))[0];
+        string[] count = ["-c", $"guard={guard}; [ $({CountPipeEnds}) = 602 ]"];
         await Eventually.Holds(async () => (await ProgramRun.Of("sh", count, TimeSpan.FromMinutes(1), Token)).ExitCode == 0);
-        Signal.Send(guard, killsGuard ? Signal.Stop : Signal.Continue);
+
+        run.Send(Signal.Stop);
+        Signal.Send(guard, Signal.Killed);
         run.Send(Signal.Killed);
-        if (killsGuard)
-        {
-            Signal.Send(guard, Signal.Killed);
-        }
 
         await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
     }
 
     [Theory]
-    [InlineData("frozen", "kill -STOP $PPID; while :; do sleep 600 & sleep 0.2; done")]
-    [InlineData("all-frozen", $"{AwaitPipe}; kill -STOP $guard $PPID; exec sleep 600")]
+    [InlineData("frozen", "kill -STOP $coordctl; while :; do sleep 600 & sleep 0.2; done")]
+    [InlineData("all-frozen", $"{AwaitPipe}; kill -STOP $guard $coordctl; exec sleep 600")]
     public async Task The_program_of_a_frozen_coordctl_is_gone_before_the_next_holder_starts(string name, string script)
     {
         await using var client = new CoordinationClient(server.Url);
@@ -109,27 +116,16 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         Assert.Equal(1, await run.Exits());
     }
 
-    [Fact]
-    public async Task More_descendants_than_the_guard_has_pipes_end_with_a_killed_coordctl()
-    {
-        await using var run = Run("many", $"exec 9>{_lockFile}; flock 9; for i in $(seq 300); do sleep 600 & done; echo holds; wait");
-        await run.Prints("holds");
-
-        run.Send(Signal.Killed);
-
-        await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
-    }
-
     [Theory]
-    [InlineData("fails", "exit 3", "code 3")]
-    [InlineData("unguarded", $"{PrintGuard}; {AwaitPipe}; kill -9 $guard; exec sleep 600", "code 137, because its guard process")]
+    [InlineData("fails", "exit 3", "failed: the program exited with code 3")]
+    [InlineData("unguarded", $"{PrintGuard}; {AwaitPipe}; kill -9 $guard; exec sleep 600", "guard process")]
     public async Task The_timeline_has_the_failure_of_the_program(string name, string script, string expected)
     {
         await using var run = Run(name, script);
 
         Assert.Equal(1, await run.Exits());
 
-        await CtlProgram.RunUntil($"failed: the program exited with {expected}", server.Url, "history", name);
+        await CtlProgram.RunUntil(expected, server.Url, "history", name);
     }
 
     [Fact]
@@ -151,6 +147,7 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await run.Prints("found");
         await run.Prints("Permission denied");
         Assert.Equal(0, await run.Exits());
+        await CtlProgram.RunUntil("failed: exec: ", server.Url, "history", "path");
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Coordination.Ctl.CommandLine;
@@ -30,6 +31,11 @@ internal sealed class ChildProcesses
         new Thread(Reap) { IsBackground = true, Name = "Child processes" }.Start();
     }
 
+    /// <summary>Gets the command that starts coordctl again.</summary>
+    public static string[] Self { get; } = Path.GetFileName(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
+        : [Environment.ProcessPath!];
+
     /// <summary>Returns the file of a program, as a shell finds it.</summary>
     /// <exception cref="CommandException">The program does not exist, or is not executable.</exception>
     public static string Locate(string program)
@@ -46,18 +52,19 @@ internal sealed class ChildProcesses
     /// <param name="path">The file of the program.</param>
     /// <param name="arguments">The arguments, beginning with the name of the program.</param>
     /// <param name="variables">The whole environment.</param>
-    /// <param name="group">The process group to join; 0 for a new one.</param>
+    /// <param name="group">The process group to join; 0 for a new one, and null for that of this process.</param>
     /// <param name="blocked">The signals that the process does not receive.</param>
     /// <param name="channel">A file that replaces the standard input and output; null for none.</param>
     /// <exception cref="CommandException">The process cannot be started.</exception>
     public ChildProcess Start(
-        string path, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, int group, int[] blocked,
+        string path, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, int? group, int[] blocked,
         int? channel = null)
     {
         Span<long> attributes = stackalloc long[OpaqueLength];
         _ = posix_spawnattr_init(attributes);
-        _ = posix_spawnattr_setflags(attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
-        _ = posix_spawnattr_setpgroup(attributes, group);
+        _ = posix_spawnattr_setflags(
+            attributes, (short)((group is null ? 0 : POSIX_SPAWN_SETPGROUP) | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK));
+        _ = posix_spawnattr_setpgroup(attributes, group ?? 0);
         _ = posix_spawnattr_setsigmask(attributes, SetOf(blocked));
 
         // Ignored signals are inherited. The runtime ignores SIGPIPE, and shells ignore SIGQUIT in background commands.
@@ -77,7 +84,8 @@ internal sealed class ChildProcesses
             _ = posix_spawn_file_actions_destroy(actions);
             if (error != 0)
             {
-                throw new CommandException(CannotExecute, $"cannot start {GoText.Quote(path)}: {Marshal.GetPInvokeErrorMessage(error)}");
+                var cause = new Win32Exception(error);
+                throw new CommandException(CannotExecute, $"cannot start {GoText.Quote(path)}: {cause.Message}", cause);
             }
 
             _running[id] = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -20,6 +20,8 @@ internal static class ExitPipe
             return null;
         }
 
+        // The size of all pipes of a user is limited, and this one carries no data.
+        _ = fcntl(ends[0], F_SETPIPE_SZ, 1);
         foreach (var end in ends)
         {
             // Fails only if the victim has ended already.

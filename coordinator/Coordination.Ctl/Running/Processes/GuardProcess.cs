@@ -16,8 +16,6 @@ internal static class GuardProcess
     /// <summary>The argument that makes coordctl a guard.</summary>
     public const string Argument = "__guard";
 
-    private const long NanosecondsPerSecond = 1_000_000_000;
-
     /// <summary>
     /// Reads commands, and acknowledges each with one byte. A command is two 64-bit numbers: the deadline in nanoseconds since boot, and an
     /// additional process group to kill. 0 leaves a value unchanged.
@@ -31,10 +29,7 @@ internal static class GuardProcess
         }
 
         List<(int Group, int[] Pipe)> guarded = [];
-        Check(TryKillAtExit(Environment.ProcessId, guarded) ? 0 : -1);
-
-        // A struct sigevent: a value of 8 bytes, the signal, and zeros for SIGEV_SIGNAL.
-        Check(timer_create(CLOCK_BOOTTIME, [0, 0, SIGKILL, .. new int[OpaqueLength]], out var timer));
+        var timer = TryKillAtExit(Environment.ProcessId, guarded) ? new KillTimer() : throw new Win32Exception();
         using var input = Console.OpenStandardInput();
         using var output = Console.OpenStandardOutput();
         Span<long> order = stackalloc long[2];
@@ -45,7 +40,7 @@ internal static class GuardProcess
             {
                 if (order[0] != 0)
                 {
-                    Check(timer_settime(timer, TIMER_ABSTIME, [0, 0, order[0] / NanosecondsPerSecond, order[0] % NanosecondsPerSecond], 0));
+                    timer.Set(order[0]);
                 }
 
                 if (order[1] != 0)
@@ -87,13 +82,5 @@ internal static class GuardProcess
 
         ExitPipe.Close(guarded.Pipe);
         return true;
-    }
-
-    private static void Check(int result)
-    {
-        if (result != 0)
-        {
-            throw new Win32Exception();
-        }
     }
 }

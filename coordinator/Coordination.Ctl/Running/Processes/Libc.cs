@@ -25,10 +25,15 @@ internal static partial class Libc
     public const int ECHILD = 10;
     public const int WNOHANG = 1;
     public const int SIG_DFL = 0;
+    public const int SIG_IGN = 1;
+    public const int RLIMIT_NOFILE = 7;
     public const int X_OK = 1;
     public const int AF_UNIX = 1;
     public const int SOCK_STREAM = 1;
     public const int SOCK_CLOEXEC = 0x80000;
+    public const int F_SETFD = 2;
+    public const int FD_CLOEXEC = 1;
+    public const int F_SETPIPE_SZ = 1031;
     public const int F_SETFL = 4;
     public const int F_SETOWN = 8;
     public const int F_SETSIG = 10;
@@ -54,6 +59,18 @@ internal static partial class Libc
 
     [LibraryImport("libc")]
     public static partial int getpgrp();
+
+    [LibraryImport("libc")]
+    public static partial int setsid();
+
+    [LibraryImport("libc")]
+    public static partial int setpgid(int process, int group);
+
+    [LibraryImport("libc")]
+    public static partial int getrlimit(int resource, Span<long> limits);
+
+    [LibraryImport("libc")]
+    public static partial int setrlimit(int resource, ReadOnlySpan<long> limits);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int waitpid(int process, out int status, int options);

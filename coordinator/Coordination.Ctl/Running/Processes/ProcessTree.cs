@@ -22,20 +22,14 @@ internal sealed class ProcessTree
 
     public ProcessTree() => _earlier = [.. Read().Select(static process => process.Id)];
 
-    /// <summary>Makes this process a subreaper, and returns a new tree. The caller must reap the orphans.</summary>
+    /// <summary>Gets or sets a process that does not count, although its descendants do.</summary>
+    public int Hidden { get; set; }
+
+    /// <summary>Makes this process a subreaper, and returns a new tree.</summary>
     public static ProcessTree AdoptOrphans()
     {
         _ = Libc.prctl(Libc.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
         return new ProcessTree();
-    }
-
-    /// <summary>Reaps the children that have exited, except a child whose exit code .NET's <see cref="Process"/> collects.</summary>
-    public static void ReapChildren(int except)
-    {
-        foreach (var id in ReadChildren(Environment.ProcessId).Where(id => id != except))
-        {
-            _ = Libc.waitpid(id, out _, Libc.WNOHANG);
-        }
     }
 
     /// <summary>Repeats a function that kills processes, until it finds none.</summary>
@@ -78,7 +72,8 @@ internal sealed class ProcessTree
                 var fields = ReadOr("", () => File.ReadAllText($"/proc/{id}/stat")).Split(") ")[^1].Split(' ');
 
                 // The state is that of the main thread, which can exit before the other threads.
-                if (fields is [var state, _, var group, ..] && (state != "Z" || fields[ThreadCountField] is not ("0" or "1")))
+                if (id != Hidden && fields is [var state, _, var group, ..]
+                    && (state != "Z" || fields[ThreadCountField] is not ("0" or "1")))
                 {
                     running.Add((id, int.Parse(group, CultureInfo.InvariantCulture)));
                 }

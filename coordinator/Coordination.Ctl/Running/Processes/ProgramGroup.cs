@@ -41,13 +41,12 @@ internal sealed class ProgramGroup : IAsyncDisposable
 
         _channel = new Socket(new SafeSocketHandle(ends[0], ownsHandle: true));
         using var other = new SafeSocketHandle(ends[1], ownsHandle: true);
-        var path = Environment.ProcessPath!;
-        string[] self = Path.GetFileName(path) == "dotnet" ? [path, Environment.GetCommandLineArgs()[0]] : [path];
+        var self = ChildProcesses.Self;
 
         // The guard always ends by SIGKILL, which would leave the runtime's sockets for diagnostics behind.
         var variables = EnvironmentVariables.Read();
         variables["DOTNET_EnableDiagnostics"] = "0";
-        _guard = children.Start(path, [.. self, GuardProcess.Argument], variables, group: 0, GuardBlocked, ends[1]);
+        _guard = children.Start(self[0], [.. self, GuardProcess.Argument], variables, group: 0, GuardBlocked, ends[1]);
     }
 
     /// <summary>Gets a value that indicates whether the last acknowledged deadline has passed.</summary>
