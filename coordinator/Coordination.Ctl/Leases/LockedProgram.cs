@@ -60,7 +60,7 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
 
         await ProcessTree.KillAsync(() => guarded.Tree.Send(Libc.SIGKILL));
 
-        // The tree is empty where /proc belongs to another PID namespace.
+        // Without /proc, the tree is empty.
         program.Send(Libc.SIGKILL);
         await program.Exit;
     }

@@ -128,6 +128,29 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await CtlProgram.RunUntil(expected, server.Url, "history", name);
     }
 
+    /// <summary>The first process of the namespace outlives coordctl, because its end would kill all others.</summary>
+    [Fact]
+    public async Task Descendants_are_found_in_a_PID_namespace_without_its_own_proc()
+    {
+        const string Launcher = "unshare --user --map-root-user --pid --fork --kill-child sh -c '\"$@\"; echo ended; sleep 600' sh";
+        await using var client = new CoordinationClient(server.Url);
+        await using var run = Run("namespace", $"({Worker("")} &); {Script.Idle}", Launcher);
+        await run.Prints("holds");
+
+        await client.KeyValues.DeleteRangeAsync(KeyRange.Prefix("namespace/"), cancellationToken: Token);
+
+        await run.Prints("ended");
+        await ExpectNoWorker();
+    }
+
+    [Fact]
+    public async Task The_guard_is_not_called_coordctl()
+    {
+        await using var run = Run("name", "echo parent $(cat /proc/$PPID/comm)");
+
+        await run.Prints("parent lock-guard");
+    }
+
     [Fact]
     public async Task A_closed_pipe_ends_its_writer()
     {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
@@ -37,6 +38,8 @@ internal sealed class LockGuardProcess(GuardChannel channel)
             return ExitCode.BadArguments;
         }
 
+        // With another name, it outlasts "killall coordctl".
+        _ = prctl(PR_SET_NAME, Marshal.StringToCoTaskMemUTF8("lock-guard"), 0, 0, 0);
         using var channel = new GuardChannel(file);
         await new LockGuardProcess(channel).GuardAsync(path, arguments[3..]);
         return ExitCode.Success;

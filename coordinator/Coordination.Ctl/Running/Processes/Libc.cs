@@ -40,6 +40,7 @@ internal static partial class Libc
     public const int O_ASYNC = 0x2000;
     public const int CLOCK_BOOTTIME = 7;
     public const int TIMER_ABSTIME = 1;
+    public const int PR_SET_NAME = 15;
     public const int PR_SET_CHILD_SUBREAPER = 36;
     public const short POSIX_SPAWN_SETPGROUP = 2;
     public const short POSIX_SPAWN_SETSIGDEF = 4;
@@ -59,6 +60,9 @@ internal static partial class Libc
 
     [LibraryImport("libc")]
     public static partial int getpgrp();
+
+    [LibraryImport("libc")]
+    public static partial int getpgid(int process);
 
     [LibraryImport("libc")]
     public static partial int setsid();

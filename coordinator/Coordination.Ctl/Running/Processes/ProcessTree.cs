@@ -12,8 +12,11 @@ namespace Coordination.Ctl.Running.Processes;
 [SupportedOSPlatform("linux")]
 internal sealed class ProcessTree
 {
-    /// <summary>The position of <c>num_threads</c> in <c>/proc/PID/stat</c>, counted from the state.</summary>
-    private const int ThreadCountField = 17;
+    /// <summary>
+    /// The position of this PID namespace in the lists of <c>/proc/PID/status</c>. It is not 0 if <c>/proc</c> belongs to an outer one,
+    /// whose numbers mean other processes here.
+    /// </summary>
+    private static readonly int Depth = Math.Max(0, FindField(ReadStatus("self"), "NSpid").Length - 1);
 
     /// <summary>The wait for killed processes is limited, because they can hang in the kernel.</summary>
     private static readonly TimeSpan KillMax = TimeSpan.FromSeconds(5);
@@ -50,35 +53,30 @@ internal sealed class ProcessTree
     public List<(int Id, int Group)> Read()
     {
         List<(int Id, int Group)> running = [];
-
-        // In a PID namespace without its own /proc, the numbers there belong to other processes.
-        if (new FileInfo("/proc/self").LinkTarget != $"{Environment.ProcessId}")
-        {
-            return running;
-        }
-
-        HashSet<int> seen = [.. _earlier];
-        Visit(Environment.ProcessId);
+        HashSet<int> seen = [];
+        Visit("self");
 
         // The children of a process that exited during the first pass have moved to this one.
-        Visit(Environment.ProcessId);
+        Visit("self");
         return running;
 
-        void Visit(int parent)
+        void Visit(string parent)
         {
-            foreach (var id in ReadChildren(parent).Where(seen.Add))
+            foreach (var folder in ReadChildren(parent).Where(seen.Add))
             {
-                // The state, the parent and the group follow the name, which can contain any character (proc(5)).
-                var fields = ReadOr("", () => File.ReadAllText($"/proc/{id}/stat")).Split(") ")[^1].Split(' ');
-
-                // The state is that of the main thread, which can exit before the other threads.
-                if (id != Hidden && fields is [var state, _, var group, ..]
-                    && (state != "Z" || fields[ThreadCountField] is not ("0" or "1")))
+                var status = ReadStatus($"{folder}");
+                if ((Depth == 0 && status.Length > 0 ? folder : FindNumber(status, "NSpid", Depth)) is not { } id || _earlier.Contains(id))
                 {
-                    running.Add((id, int.Parse(group, CultureInfo.InvariantCulture)));
+                    continue;
                 }
 
-                Visit(id);
+                // The state is that of the main thread, which can exit before the other threads.
+                if (id != Hidden && (FindField(status, "State") is not [['Z', ..]] || FindNumber(status, "Threads") > 1))
+                {
+                    running.Add((id, Math.Max(0, Libc.getpgid(id))));
+                }
+
+                Visit($"{folder}");
             }
         }
     }
@@ -91,7 +89,15 @@ internal sealed class ProcessTree
         return running.Count > 0;
     }
 
-    private static IEnumerable<int> ReadChildren(int parent) => ReadOr([], () => Directory.GetDirectories($"/proc/{parent}/task"))
+    private static string[] ReadStatus(string folder) => ReadOr([], () => File.ReadAllText($"/proc/{folder}/status").Split('\n'));
+
+    private static string[] FindField(string[] status, string name) =>
+        Array.Find(status, line => line.StartsWith($"{name}:", StringComparison.Ordinal))?.Split('\t')[1..] ?? [];
+
+    private static int? FindNumber(string[] status, string name, int position = 0) =>
+        int.TryParse(FindField(status, name).ElementAtOrDefault(position), CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static IEnumerable<int> ReadChildren(string parent) => ReadOr([], () => Directory.GetDirectories($"/proc/{parent}/task"))
         .SelectMany(thread => ReadOr("", () => File.ReadAllText($"{thread}/children")).Split(' ', StringSplitOptions.RemoveEmptyEntries))
         .Select(static id => int.Parse(id, CultureInfo.InvariantCulture));
 
