@@ -16,6 +16,9 @@ internal sealed class TimelineAnswers(TimelineStore store, ITimelineHost host, l
     /// <summary>Each holder has at most one summary that spans the end of a page.</summary>
     private const int ShownSummaries = 256;
 
+    /// <summary>The time within which expiries and crashes count as one abnormal ending.</summary>
+    private const long OutageMilliseconds = 10_000;
+
     private readonly TimelinePart _part = new() { Time = now, Oldest = store.Oldest };
 
     public TimelinePart Answer(TimelineQuestion question)
@@ -85,10 +88,19 @@ internal sealed class TimelineAnswers(TimelineStore store, ITimelineHost host, l
     {
         var counts = new NameCounts { Name = timeline.Name };
         TimelineRecord? last = null;
+        long? outage = null;
         foreach (var record in timeline.Records.Where(record => LastsUntil(record, from)))
         {
             counts.Count += record.Count;
-            counts.Abnormal += record.IsAbnormal ? 1 : 0;
+
+            // One outage ends the waiters, too. Each of them is first in the queue for a moment.
+            var isOutage = record.Ending is Ending.Expired or Ending.Crashed;
+            if (record.IsAbnormal && !(isOutage && outage is { } begin && Math.Abs(record.End - begin) < OutageMilliseconds))
+            {
+                counts.Abnormal++;
+                outage = isOutage ? record.End : outage;
+            }
+
             counts.Failed += record.Ending == Ending.Failed ? 1 : 0;
             last = record.IsAbnormal && !(last?.End > record.End) ? record : last;
         }

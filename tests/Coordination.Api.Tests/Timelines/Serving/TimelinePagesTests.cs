@@ -105,6 +105,21 @@ public sealed class TimelinePagesTests
         }
     }
 
+    [Theory]
+    [InlineData(new long[] { 0, 20, 9_000 }, 1)]
+    [InlineData(new long[] { 0, 6_000, 12_000, 18_000, 24_000 }, 3)]
+    public void Candidates_that_end_in_one_outage_count_once(long[] times, int expected)
+    {
+        for (var i = 0; i < times.Length; i++)
+        {
+            _members[0].Merge(Name, Hold(i + 1, times[i], ending: i == 1 ? Ending.Crashed : Ending.Expired));
+        }
+
+        var question = new TimelineQuestion { Kind = Kind.Counts, Name = Name, Limit = 1 };
+
+        Assert.Equal(expected, TimelinePages.CombineCounts(question, Ask(question)).Names.Single().Abnormal);
+    }
+
     [Fact]
     public void A_copy_takes_all_pages_but_no_open_record_that_nothing_would_end()
     {
