@@ -26,7 +26,7 @@ internal sealed class Billing(Journal journal)
 
     public void Start(CoordinationClient client, Background background)
     {
-        var options = new LockOptions { TimeToLive = Workload.TimeToLive };
+        var options = new LockOptions { TimeToLive = Workload.TimeToLive, MaxHoldTime = Timeout.InfiniteTimeSpan };
         var rare = new DistributedMutex(client.Root, _long.Name, options);
         var election = new Election(client.Root, _election.Name, new ElectionOptions { TimeToLive = Workload.TimeToLive });
         StartBusy(client, background);

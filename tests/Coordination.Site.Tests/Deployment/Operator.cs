@@ -10,7 +10,10 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
 
     /// <summary>Findings that depend on the load of the test machine, or on the faults of earlier steps.</summary>
     private static readonly string[] Tolerated =
-        ["CoordinatorDiskIsSlow", "CoordinatorMemberIsSlow", "CoordinatorChangesLeaderOften", "CoordinatorRequestsFail"];
+    [
+        "CoordinatorDiskIsSlow", "CoordinatorMemberIsSlow", "CoordinatorChangesLeaderOften", "CoordinatorRequestsFail",
+        "LeaderChangesOften",
+    ];
 
     public static ServerCommand Program { get; } = new(Build.Named.Ctl);
 
