@@ -130,7 +130,7 @@ public sealed class Leadership : ILeadership
 
         if (_candidacy is not null)
         {
-            // Revoking the lease deletes the leader's key, so the handle sends no request.
+            // Revoking the lease deletes the leader's key, so the handle sends a request only after a loss.
             await _candidacy.Session.DisposeAsync().ConfigureAwait(false);
         }
 

@@ -335,7 +335,7 @@ internal sealed class LeaseLock(
         try
         {
             // A holder that was lost before its release leaves its marker, so the lock delay applies.
-            await (delay is { IsEnabled: true } && !session.IsLost
+            await (delay is { IsEnabled: true } && !session.IsLost && !entry.HasExpired
                 ? delay.LeaveAsync(entry.Waiter, session.ClientStopping)
                 : entry.LeaveAsync(session.ClientStopping)).ConfigureAwait(false);
         }

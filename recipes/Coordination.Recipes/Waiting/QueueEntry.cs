@@ -29,6 +29,9 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <summary>Gets a value that indicates whether the hold has ended although its key may still exist.</summary>
     public bool IsUnconfirmed => _streamed?.End == LockOutcome.Unconfirmed;
 
+    /// <summary>Gets a value that indicates whether the lease was not renewed in time, or the hold was not confirmed.</summary>
+    public bool HasExpired => session.Cause == LeaseLossCause.NotRenewedInTime || IsUnconfirmed;
+
     /// <summary>Adds a waiter whose lease has no other key; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
     /// <exception cref="UnavailableException">No server responded in time. The key may still be created.</exception>
     public async Task<WaiterStatus?> TryEnterAsync(Value value, bool canWait, CancellationToken cancellationToken)
@@ -112,7 +115,11 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <inheritdoc cref="WaiterQueue.LeaveAsync"/>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        if (await ReleaseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false) != LockOutcome.Released)
+        if (HasExpired)
+        {
+            await queue.LeaveLateAsync(Waiter, cancellationToken).ConfigureAwait(false);
+        }
+        else if (await ReleaseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false) != LockOutcome.Released)
         {
             await queue.LeaveAsync(Waiter, cancellationToken).ConfigureAwait(false);
         }

@@ -177,11 +177,13 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     public WaiterQueue WithoutDelay() => new(store, ahead, permits) { CountsAllKeys = CountsAllKeys };
 
     /// <summary>Removes a waiter from the queue. An attempt that arrives late has no effect, even if the key was created again.</summary>
-    public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken)
-    {
-        var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
-        return leave.CommitUntilAnsweredAsync(cancellationToken);
-    }
+    public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken) =>
+        store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key)).CommitUntilAnsweredAsync(cancellationToken);
+
+    /// <summary>Like <see cref="LeaveAsync"/>, as a <see cref="LateRelease"/>.</summary>
+    public Task LeaveLateAsync(OwnedKey waiter, CancellationToken cancellationToken) => store.KeyValues
+        .When(waiter.ExistsCondition, Condition.Version(waiter.Key, Comparison.NotEqual, LateRelease.Version))
+        .Then(Operation.Delete(waiter.Key)).CommitUntilAnsweredAsync(cancellationToken);
 
     /// <summary>Also watches the waiter's own key, so that a member without a table reports its removal as early as one with.</summary>
     private async Task<WaiterStatus> WaitForHeadOrRemovalAsync(OwnedKey waiter, CancellationToken cancellationToken)

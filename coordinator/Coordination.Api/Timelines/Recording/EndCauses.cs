@@ -1,3 +1,4 @@
+using Coordination.Formats;
 using Coordination.Replication.Leases;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Leases;
@@ -32,16 +33,23 @@ internal sealed class EndCauses(ITimelineHost host)
     }
 
     /// <summary>Explains the end of a hold. A release compares the token, or is the plain deletion of etcd's clients.</summary>
-    public EndCause OfHold(AppliedInput write, byte[] key, Holder holder) => Explain(write, holder, write.Command switch
+    public EndCause OfHold(AppliedInput write, byte[] key, Holder holder)
     {
-        TxnCommand txn => ComparesToken(txn.Txn, key),
-        DeleteRangeCommand delete => delete.Delete.Range.IsSingleKey && holder.Process.Length == 0,
-        _ => false,
-    });
+        var cause = Explain(write, holder, write.Command switch
+        {
+            TxnCommand txn => ComparesToken(txn.Txn, key),
+            DeleteRangeCommand delete => delete.Delete.Range.IsSingleKey && holder.Process.Length == 0,
+            _ => false,
+        });
+        return cause.Ending == Ending.Released && IsLateRelease(write.Command) ? EndCause.Expired : cause;
+    }
 
     /// <summary>Explains the end of a registration.</summary>
     public EndCause OfInstance(AppliedInput write, Holder holder) =>
         Explain(write, holder, write.Command is TxnCommand or DeleteRangeCommand { Delete.Range.IsSingleKey: true });
+
+    private static bool IsLateRelease(Command command) =>
+        command is TxnCommand { Txn.Comparisons: [_, { Target: CompareTarget.Version, Number: LateRelease.Version }] };
 
     private static bool ComparesToken(TxnOperation txn, byte[] key) => txn.Success is KeyWrites
         || txn.Comparisons.Any(comparison => comparison.Target == CompareTarget.Create && comparison.Range.Contains(key))

@@ -93,7 +93,8 @@ export class Position {
       await within(DESCRIPTION_MS, this.description);
     }
 
-    if (this.marker) {
+    // A lost holder leaves its marker, so the lock delay applies, and the revocation gives the reason.
+    if (this.marker && !this.loss) {
       const deletion = store.commit([isCreatedAt(ticket.key, ticket.token)], [remove(ticket.key), remove(this.marker)]);
       isLate = !(await within(patienceMs, deletion.catch(ignore)));
     } else if (!lease.ending && session.change().tickets.tryRelease(ticket)) {

@@ -146,7 +146,8 @@ class Position:
             await step
         if self.description and ticket.stage == "holding":
             await within(_DESCRIPTION_SECONDS, self.description)
-        if self.marker:
+        # A lost holder leaves its marker, so the lock delay applies, and the revocation gives the reason.
+        if self.marker and not self.loss:
             deletion = context.store.commit([is_created_at(ticket.key, ticket.token)], remove(ticket.key), remove(self.marker))
             is_in_time = await within(context.patience, spawn(deletion))
         elif not self.lease.ending and context.session.change().tickets.try_release(ticket):

@@ -42,6 +42,27 @@ public sealed class TimelineServiceTests
         }
     }
 
+    [Theory]
+    [InlineData("session")]
+    [InlineData("delay")]
+    [InlineData("campaign")]
+    public async Task A_holder_that_gave_up_before_the_cluster_has_expired(string kind)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync(members: 1);
+        await using var client = new CoordinationClient(cluster["n1"].ClientUrl.ToString());
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromMinutes(10), Cancelled);
+        var options = new LockOptions { LockDelay = TimeSpan.FromSeconds(kind == "delay" ? 1 : 0) };
+        IAsyncDisposable holder = kind == "campaign"
+            ? await new Election(client.Root, "locks/a").CampaignInSessionAsync(session, "web", Cancelled)
+            : await new DistributedMutex(client.Root, "locks/a", options).AcquireInSessionAsync(session, Cancelled);
+
+        session.Abandon();
+        await holder.DisposeAsync();
+
+        await Eventually.Holds(async () => (await ReadAsync(cluster.Channel("n1"))).Entries is [{ End.Length: > 0 }]);
+        Assert.Equal("expired", (await ReadAsync(cluster.Channel("n1"))).Entries[0].Reason);
+    }
+
     [Fact]
     public async Task A_member_without_timelines_says_so()
     {

@@ -376,7 +376,7 @@ await {
     const block = (lock) => {
       while (!lock.isLost);
     };
-    await rejects(client.withLock(name, block, { ttlMs: 5000 }), /\(expired: its lease was not renewed\)$/);
+    await rejects(client.withLock(name, block, { ttlMs: 5000, lockDelayMs: 1000 }), /\(expired: its lease was not renewed\)$/);
     deepEqual(await read(`locks/${name}`, 3), ["crashed", "released", "expired"]);
   },
   async cancellations() {

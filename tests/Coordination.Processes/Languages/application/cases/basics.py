@@ -88,7 +88,7 @@ def case_reasons():
             restarted.lock(name).release()
 
     # The holder gives up before the cluster does. This call keeps the interpreter lock, and so stops the renewals.
-    with client.lock(name, ttl=5) as lock:
+    with client.lock(name, ttl=5, lock_delay=1) as lock:
         while not lock.is_lost:
             ctypes.PyDLL(None).usleep(int(lock.remaining * 1e6))
     assert read(f"locks/{name}", 3) == ["crashed", "released", "expired"]
