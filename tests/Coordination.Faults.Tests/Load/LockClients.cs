@@ -36,7 +36,11 @@ public sealed class LockClients(FaultyCluster cluster, HistoryClock clock)
     public async Task Run(int number, CancellationToken stop)
     {
         var members = cluster.FindMembersNear(number);
-        await using var client = new CoordinationClient([.. members.Select(static member => $"{member.ClientUrl}")]);
+
+        // This process reaches all members, also across a cut. A client that discovered the other site would rightly keep its lock.
+        var options = new CoordinationClientOptions { DiscoverMembers = false };
+        members.ToList().ForEach(member => options.Endpoints.Add(member.ClientUrl));
+        await using var client = new CoordinationClient(options);
         var mutex = new DistributedMutex(client.Root, $"{Prefix}trial", new LockOptions { TimeToLive = TimeToLive });
         while (!stop.IsCancellationRequested)
         {
