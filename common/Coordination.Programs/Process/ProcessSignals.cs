@@ -25,6 +25,11 @@ internal sealed class ProcessSignals : IDisposable
             _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnReload));
         }
 
+        if (OperatingSystem.IsLinux())
+        {
+            _registrations.Add(ControllingTerminal.LeaveAloneInBackground());
+        }
+
         _current = this;
     }
 

@@ -17,6 +17,7 @@ internal static class ExecutedProgram
     /// <exception cref="CommandException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> variables)
     {
+        using var resumptions = OperatingSystem.IsLinux() ? ControllingTerminal.LeaveAloneInBackground() : null;
         using var process = Start(command, variables);
         await process.WaitForExitAsync();
         return process.ExitCode;

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Coordination.Ctl.Running.Processes;
+using Coordination.Recipes;
 
 namespace Coordination.Ctl.Leases;
 
@@ -10,27 +11,28 @@ namespace Coordination.Ctl.Leases;
 /// </summary>
 internal sealed class LockSignals : IDisposable
 {
-    private readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<PosixSignal> _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<int> _program = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<PosixSignalRegistration> _registrations = [];
 
     public LockSignals()
     {
-        // The terminal sends Ctrl+C and Ctrl+\ to the program too, and an interactive program continues.
-        Handle(PosixSignal.SIGINT, () => Receive(stops: Console.IsInputRedirected));
-        Handle(PosixSignal.SIGQUIT, () => Receive(stops: Console.IsInputRedirected));
-        Handle(PosixSignal.SIGTERM, () => Receive(stops: true));
-        Handle(PosixSignal.SIGHUP, () => Receive(stops: true));
+        Handle(PosixSignal.SIGINT, () => ReceiveKey(PosixSignal.SIGINT));
+        Handle(PosixSignal.SIGQUIT, () => ReceiveKey(PosixSignal.SIGQUIT));
+        Handle(PosixSignal.SIGTERM, () => Stop(PosixSignal.SIGTERM));
+        Handle(PosixSignal.SIGHUP, () => Stop(PosixSignal.SIGHUP));
         if (OperatingSystem.IsLinux())
         {
+            // The runtime would restore the terminal's settings, which now belong to the program.
+            Handle(PosixSignal.SIGCONT, static () => { });
             Forward(Libc.SIGUSR1);
             Forward(Libc.SIGUSR2);
         }
     }
 
-    /// <summary>Gets a task that completes at the first signal that can end the program.</summary>
-    public Task Received => _received.Task;
+    /// <summary>Gets a task that completes with the first signal that can end the program.</summary>
+    public Task<PosixSignal> Received => _received.Task;
 
     /// <summary>Gets a task that completes when coordctl must stop the program.</summary>
     public Task Stopping => _stopping.Task;
@@ -53,12 +55,25 @@ internal sealed class LockSignals : IDisposable
     [SupportedOSPlatform("linux")]
     private async Task ForwardAsync(int signal) => _ = Libc.kill(await _program.Task.WaitAsync(CancellationToken.None), signal);
 
-    private void Receive(bool stops)
+    /// <summary>
+    /// The terminal sends Ctrl+C and Ctrl+\ to the program too. An interactive program can continue, and any other gets time to clean up.
+    /// </summary>
+    private void ReceiveKey(PosixSignal signal)
     {
-        _received.TrySetResult();
-        if (stops)
+        _received.TrySetResult(signal);
+        if (OperatingSystem.IsLinux() ? !ControllingTerminal.IsInForeground() : Console.IsInputRedirected)
         {
-            _stopping.TrySetResult();
+            Stop(signal);
         }
+        else if (Console.IsInputRedirected)
+        {
+            _ = Task.Delay(OwnedWork.StopTimeout).ContinueWith(_ => Stop(signal), TaskScheduler.Default);
+        }
+    }
+
+    private void Stop(PosixSignal signal)
+    {
+        _received.TrySetResult(signal);
+        _stopping.TrySetResult();
     }
 }

@@ -9,7 +9,7 @@ namespace Coordination.Ctl.Leases;
 
 /// <summary>
 /// Runs a program while a lock is held. Unlike the program of <c>coordctl run</c>, it shares the terminal and the process group. A program
-/// that ends normally can leave a daemon behind, as with etcdctl. In every other case, all its descendants end before the release.
+/// that succeeds can leave a daemon behind, as with etcdctl. In every other case, all its descendants end before the release.
 /// </summary>
 internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle handle, TimeSpan timeToLive)
 {
@@ -43,12 +43,11 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
         }
     }
 
-    /// <summary>Returns whether a signal has ended the program, and descendants of the program are still running.</summary>
+    /// <summary>Returns whether the program has failed or got a signal, and its descendants are still running.</summary>
     [SupportedOSPlatform("linux")]
     private static async Task<bool> HasAbandonedWorkAsync(int exitCode, ProcessTree tree, LockSignals signals) =>
         tree.Read().Count > 0
-        && (exitCode is > ChildProcesses.Signalled and <= ChildProcesses.Signalled + Libc.SIGRTMAX
-            || await Task.WhenAny(signals.Received, Task.Delay(SignalDelayMax)) == signals.Received);
+        && (exitCode != 0 || await Task.WhenAny(signals.Received, Task.Delay(SignalDelayMax)) == signals.Received);
 
     [SupportedOSPlatform("linux")]
     private static async Task StopAsync(GuardedProgram guarded, ChildProcess program)
@@ -89,7 +88,7 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
             }
         }
 
-        CheckExit(await program.Exit, guarded.HasLostGuard ? ", because its guard process was killed" : "");
+        await CheckExitAsync(await program.Exit, guarded.HasLostGuard ? ", because its guard process was killed" : "", signals);
     }
 
     private async Task RunUnguardedAsync(LockSignals signals)
@@ -107,16 +106,17 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
             }
         }
 
-        CheckExit(program.ExitCode, cause: "");
+        await CheckExitAsync(program.ExitCode, cause: "", signals);
     }
 
     private static string DescribeEffect(bool hasExited) => hasExited ? "possibly before the program ended" : "so the program was killed";
 
-    private void CheckExit(int code, string cause)
+    private async Task CheckExitAsync(int code, string cause, LockSignals signals)
     {
         if (code != 0)
         {
-            _reason = RevocationReason.Failed($"the program exited with code {code}{cause}");
+            var stop = signals.Received.IsCompleted ? $" after coordctl got {await signals.Received}" : "";
+            _reason = RevocationReason.Failed($"the program exited with code {code}{stop}{cause}");
             throw new CommandException(ExitCode.Error, $"exit status {code}{cause}");
         }
     }

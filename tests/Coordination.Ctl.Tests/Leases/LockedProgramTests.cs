@@ -71,6 +71,16 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await ExpectNoWorker();
     }
 
+    [Fact]
+    public async Task The_workers_of_a_failed_program_end_before_the_release()
+    {
+        await using var run = Run("failed", $"exec 9>{_lockFile}; flock 9; sleep 600 >/dev/null 2>&1 & exit 3");
+
+        Assert.Equal(1, await run.Exits());
+
+        await ExpectNoWorker();
+    }
+
     /// <summary>The descendants are so new that no scan has found them.</summary>
     [Theory]
     [InlineData("killed", "$coordctl")]
@@ -118,6 +128,7 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
 
     [Theory]
     [InlineData("fails", "exit 3", "failed: the program exited with code 3")]
+    [InlineData("stopped", $"{PrintGuard}; kill $coordctl; exec sleep 600", "code 143 after coordctl got SIGTERM")]
     [InlineData("unguarded", $"{PrintGuard}; {AwaitPipe}; kill -9 $guard; exec sleep 600", "guard process")]
     public async Task The_timeline_has_the_failure_of_the_program(string name, string script, string expected)
     {
@@ -171,6 +182,19 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await run.Prints("Permission denied");
         Assert.Equal(0, await run.Exits());
         await CtlProgram.RunUntil("failed: exec: ", server.Url, "history", "path");
+    }
+
+    [Theory]
+    [InlineData("lock bytes")]
+    [InlineData("run --leader bytes")]
+    public async Task Arguments_and_variables_that_are_not_UTF8_stay_unchanged(string verb)
+    {
+        const string Print = "sh -c 'printf \"%s \" \"$PW\" \"$@\" | od -An -tx1 -w99' sh";
+        const string Words = @"$'caf\xe9' $'caf\xe8' $'\xff\xfe\xc3' $'\xef\xbf\xbd'";
+        var command = $"{CtlProgram.Path} --endpoints={server.Url} {string.Join(' ', CtlProgram.Patience)} {verb} --";
+        await using var run = new RunningProgram("bash", ["-c", $@"PW=$'\xe4s' exec {command} {Print} {Words}"]);
+
+        await run.Prints("e4 73 20 63 61 66 e9 20 63 61 66 e8 20 ff fe c3 20 ef bf bd 20");
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Coordination.Client;
@@ -23,7 +22,7 @@ internal sealed class GuardedProgram : IAsyncDisposable
     private readonly TimeSpan _timeToLive;
     private readonly string _name;
     private readonly GuardChannel _channel;
-    private readonly Process _guard;
+    private readonly ChildProcess _guard;
     private readonly PeriodicTimer _timer;
     private Task _following = Task.CompletedTask;
     private long _deadline = long.MaxValue;
@@ -42,9 +41,12 @@ internal sealed class GuardedProgram : IAsyncDisposable
         }
 
         // If the guard is killed, its descendants move to this process.
-        Tree = ProcessTree.AdoptOrphans();
+        var children = new ChildProcesses();
+        Tree = new ProcessTree();
         _channel = new GuardChannel(ends[0]);
-        _guard = ExecutedProgram.Start([.. ChildProcesses.Self, LockGuardProcess.Argument, $"{ends[1]}", path, .. command], variables);
+        string[] arguments = [.. ChildProcesses.Self, LockGuardProcess.Argument, $"{ends[1]}", path, .. command];
+        var environment = EnvironmentVariables.Read().Where(variable => !variables.ContainsKey(variable.Key)).Concat(variables);
+        _guard = children.Start(arguments[0], arguments, environment.ToDictionary(), group: null, blocked: []);
         _ = close(ends[1]);
         Tree.Hidden = _guard.Id;
         _timer = new PeriodicTimer(Durations.TimerDue(timeToLive / 30));
@@ -83,8 +85,7 @@ internal sealed class GuardedProgram : IAsyncDisposable
         _timer.Dispose();
         await _following;
         _channel.Send(GuardChannel.Dismissal);
-        await _guard.WaitForExitAsync();
-        _guard.Dispose();
+        await _guard.Exit;
         _channel.Dispose();
     }
 

@@ -77,10 +77,11 @@ internal sealed class ChildProcesses
             _ = posix_spawn_file_actions_adddup2(actions, file, 1);
         }
 
-        string?[] environment = [.. variables.Select(static variable => $"{variable.Key}={variable.Value}"), null];
+        using var command = new PinnedStrings(OriginalBytes.OfArguments(arguments));
+        using var environment = new PinnedStrings(OriginalBytes.OfVariables(variables));
         lock (_running)
         {
-            var error = posix_spawn(out var id, path, actions, attributes, [.. arguments, null], environment);
+            var error = posix_spawn(out var id, path, actions, attributes, command.Addresses, environment.Addresses);
             _ = posix_spawn_file_actions_destroy(actions);
             if (error != 0)
             {
@@ -112,5 +113,15 @@ internal sealed class ChildProcesses
                 }
             }
         }
+    }
+
+    private sealed class PinnedStrings(byte[][] strings) : IDisposable
+    {
+        private readonly GCHandle[] _handles = Array.ConvertAll(strings, static bytes => GCHandle.Alloc(bytes, GCHandleType.Pinned));
+
+        /// <summary>Gets the addresses, with a final null.</summary>
+        public nint[] Addresses => [.. _handles.Select(static handle => handle.AddrOfPinnedObject()), 0];
+
+        public void Dispose() => Array.ForEach(_handles, static handle => handle.Free());
     }
 }

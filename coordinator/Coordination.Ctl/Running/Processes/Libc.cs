@@ -20,7 +20,6 @@ internal static partial class Libc
     public const int SIGTTIN = 21;
     public const int SIGTTOU = 22;
     public const int SIGWINCH = 28;
-    public const int SIGRTMAX = 64;
 
     public const int ECHILD = 10;
     public const int WNOHANG = 1;
@@ -105,7 +104,8 @@ internal static partial class Libc
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int posix_spawn(
-        out int process, string path, Span<long> actions, Span<long> attributes, [In] string?[] arguments, [In] string?[] variables);
+        out int process, string path, Span<long> actions, Span<long> attributes,
+        ReadOnlySpan<nint> arguments, ReadOnlySpan<nint> variables);
 
     [LibraryImport("libc")]
     public static partial int posix_spawnattr_init(Span<long> attributes);

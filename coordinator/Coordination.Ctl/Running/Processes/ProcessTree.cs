@@ -28,13 +28,6 @@ internal sealed class ProcessTree
     /// <summary>Gets or sets a process that does not count, although its descendants do.</summary>
     public int Hidden { get; set; }
 
-    /// <summary>Makes this process a subreaper, and returns a new tree.</summary>
-    public static ProcessTree AdoptOrphans()
-    {
-        _ = Libc.prctl(Libc.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
-        return new ProcessTree();
-    }
-
     /// <summary>Repeats a function that kills processes, until it finds none.</summary>
     public static Task KillAsync(Func<bool> kill) => WaitWhileAsync(kill, KillMax);
 

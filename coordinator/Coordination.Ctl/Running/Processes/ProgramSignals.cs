@@ -26,7 +26,7 @@ internal sealed class ProgramSignals : IDisposable
         {
             context.Cancel = true;
             Receive(number);
-        }))];
+        })), ControllingTerminal.LeaveAloneInBackground()];
     }
 
     /// <summary>Gets a token that the first request to stop cancels.</summary>
