@@ -40,6 +40,29 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_caller_that_has_given_up_is_not_looked_up()
+    {
+        using var gate = new ManualResetEventSlim();
+        var (port, looks) = (ReservedPorts.Next(), 0);
+        await using var relay = PeerRelay.Open(member: 1, port, ((IPEndPoint)_listener.LocalEndPoint!).Port, _links, dialer: _ =>
+        {
+            Interlocked.Increment(ref looks);
+            gate.Wait(Token);
+            return 0;
+        });
+        using TcpClient first = new("127.0.0.1", port), abandoned = new("127.0.0.1", port);
+        abandoned.Close();
+        using var last = new TcpClient("127.0.0.1", port);
+        await last.Client.SendAsync(new byte[] { 7 }, Token);
+
+        gate.Set();
+
+        using Socket one = await _listener.AcceptAsync(Token), other = await _listener.AcceptAsync(Token);
+        Assert.Equal((byte?)7, await Receive(other));
+        Assert.Equal(2, looks);
+    }
+
+    [Fact]
     public async Task A_cut_holds_one_direction_back_until_it_heals()
     {
         _links[0, 1].Cut();

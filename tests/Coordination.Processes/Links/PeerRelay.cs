@@ -66,6 +66,18 @@ public sealed class PeerRelay : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>
+    /// Finding the dialer is slow. If callers that have given up were looked up too, a busy relay would never reach one that still waits.
+    /// </summary>
+    private static bool IsEstablished(Socket socket)
+    {
+        const int TcpInfo = 11;
+        const byte Established = 1;
+        Span<byte> state = stackalloc byte[1];
+        socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, state);
+        return state[0] == Established;
+    }
+
     private async Task Accept()
     {
         try
@@ -88,7 +100,7 @@ public sealed class PeerRelay : IAsyncDisposable
         try
         {
             dialed.NoDelay = true;
-            if (_dialer(((IPEndPoint)dialed.RemoteEndPoint!).Port) is { } from)
+            if (IsEstablished(dialed) && _dialer(((IPEndPoint)dialed.RemoteEndPoint!).Port) is { } from)
             {
                 await answered.ConnectAsync(_target, _stop.Token);
                 var connection = new RelayedConnection(from, _member, dialed, answered, _links);
