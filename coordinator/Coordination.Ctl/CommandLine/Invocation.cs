@@ -60,6 +60,7 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
         _connection?.Dispose();
         if (_client is not null)
         {
+            await AwaitRevocationsAsync(_client);
             await _client.DisposeAsync();
         }
     }
@@ -101,4 +102,18 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
         "protobuf" => OutputFormat.Protobuf,
         _ => throw new CommandException(ExitCode.BadFeature, "unsupported output format"),
     };
+
+    /// <summary>One member that hangs uses up the client's own wait for a release.</summary>
+    private async Task AwaitRevocationsAsync(CoordinationClient client)
+    {
+        try
+        {
+            await client.Connections.Keeper.AwaitLateRevocationsAsync().WaitAsync(Durations.TimerDue(Settings.Duration("command-timeout")));
+        }
+        catch (TimeoutException)
+        {
+            using var log = new Running.RunLog();
+            log.Write("no server has confirmed the release, so the lease will expire instead");
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Coordination.Client;
 
 /// <summary>What the lease sessions of a client share: their clock, the record for crashes, and the session that renews them.</summary>
@@ -5,6 +7,8 @@ internal sealed class LeaseKeeper(Connections connections, TimeProvider time) : 
 {
     /// <summary>The source has no timer. It is not disposed, because a client can be disposed twice.</summary>
     private readonly CancellationTokenSource _stop = new();
+
+    private readonly ConcurrentDictionary<Task, bool> _revocations = new();
 
     /// <summary>Gets the clock of the leases, which includes the time for which the machine was suspended.</summary>
     public TimeProvider Time => time;
@@ -27,6 +31,16 @@ internal sealed class LeaseKeeper(Connections connections, TimeProvider time) : 
         connections.Session.Drop(lease);
         Crashes.Remove(lease.Id);
     }
+
+    /// <summary>Remembers a revocation that its caller no longer waits for.</summary>
+    public void AddLateRevocation(Task revocation)
+    {
+        _revocations[revocation] = true;
+        _ = revocation.ContinueWith(ended => _revocations.TryRemove(ended, out _), TaskScheduler.Default);
+    }
+
+    /// <summary>Waits for the late revocations, which disposal would end.</summary>
+    public Task AwaitLateRevocationsAsync() => Task.WhenAll(_revocations.Keys);
 
     public async ValueTask DisposeAsync()
     {

@@ -7,13 +7,16 @@ namespace Coordination.Client;
 internal static class LeaseRevocation
 {
     /// <summary>Starts the revocation. The task completes after the first call, and never fails; retries run in the background.</summary>
-    public static async Task StartAsync(LeaseClient client, LeaseKeeper keeper, LeaseId lease, RevocationReason? reason = null)
+    /// <returns>The task of the retries.</returns>
+    public static async Task<Task> StartAsync(LeaseClient client, LeaseKeeper keeper, LeaseId lease, RevocationReason? reason = null)
     {
-        if (!await TrySendAsync(RevokeAsync, keeper, lease).ConfigureAwait(false))
+        if (await TrySendAsync(RevokeAsync, keeper, lease).ConfigureAwait(false))
         {
-            keeper.Telemetry.RevocationPostponed(lease);
-            _ = TrySendAsync(token => Retry.UntilAnsweredAsync(RevokeAsync, token), keeper, lease);
+            return Task.CompletedTask;
         }
+
+        keeper.Telemetry.RevocationPostponed(lease);
+        return TrySendAsync(token => Retry.UntilAnsweredAsync(RevokeAsync, token), keeper, lease);
 
         Task<Etcd.LeaseRevokeResponse> RevokeAsync(CancellationToken token) => client.RevokeRepeatablyAsync(lease, reason, token);
     }

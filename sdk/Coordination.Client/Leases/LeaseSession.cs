@@ -150,7 +150,11 @@ public sealed class LeaseSession : IAsyncDisposable
         var revocation = LeaseRevocation.StartAsync(_client, _keeper, Id, reason);
         if (Cause == LeaseLossCause.Disposed)
         {
-            await revocation.WaitAsync(RevokeMax, _keeper.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)revocation).WaitAsync(RevokeMax, _keeper.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (revocation.Unwrap() is { IsCompleted: false } late)
+            {
+                _keeper.AddLateRevocation(late);
+            }
         }
     }
 
