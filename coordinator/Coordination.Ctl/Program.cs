@@ -36,6 +36,22 @@ internal static class Program
         catch (Exception failure) when (failure is CommandException or RpcException or Client.CoordinationException
             or DataDirectoryException or IOException or UnauthorizedAccessException)
         {
+            await TryReportAsync(failure);
+            if (OperatingSystem.IsLinux() && failure is CommandException { IsInterrupt: true } && ControllingTerminal.IsInForeground())
+            {
+                // A shell stops its script at Ctrl+C only if that signal has ended the command.
+                _ = Libc.signal(Libc.SIGINT, Libc.SIG_DFL);
+                _ = Libc.kill(Environment.ProcessId, Libc.SIGINT);
+            }
+
+            return (failure as CommandException)?.ExitCode ?? ExitCode.Error;
+        }
+    }
+
+    private static async Task TryReportAsync(Exception failure)
+    {
+        try
+        {
             if (failure is RpcException { Status.DebugException: UnreachableServerException reason })
             {
                 var advice = reason.Message.Contains("unknown authority", StringComparison.Ordinal)
@@ -50,7 +66,10 @@ internal static class Program
 
             // Also when the output cannot be written, because its disk is full.
             await Console.Error.WriteLineAsync($"Error: {ErrorText.Of(failure)}");
-            return (failure as CommandException)?.ExitCode ?? ExitCode.Error;
+        }
+        catch (Exception unwritable) when (unwritable is IOException or UnauthorizedAccessException)
+        {
+            // The exit code still shows the failure.
         }
     }
 

@@ -5,6 +5,9 @@ internal sealed class CommandException(int exitCode, string message, Exception? 
 {
     public int ExitCode { get; } = exitCode;
 
+    /// <summary>Gets a value that indicates whether SIGINT was the cause. In a terminal, that signal then ends the process.</summary>
+    public bool IsInterrupt { get; init; }
+
     /// <summary>Returns the exception for missing or invalid arguments.</summary>
     public static CommandException BadArguments(string message) => new(CommandLine.ExitCode.BadArguments, message);
 }

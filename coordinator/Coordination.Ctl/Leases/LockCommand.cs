@@ -22,6 +22,11 @@ internal static class LockCommand
         using var signals = new QueueSignals();
         var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(Math.Max(1, parsed.Number("ttl"))), CountsAllKeys = true };
         using var log = new RunLog();
+        if (parsed[0].EndsWith('/'))
+        {
+            log.Write($"'{parsed[0]}' does not exclude '{parsed[0].TrimEnd('/')}', and has no timeline; remove the slash at its end");
+        }
+
         try
         {
             _ = ShortNames.WarnOfNamesakeAsync(invocation.Client.Root, ShortNames.Locks, parsed[0], log, signals.Stopping);
@@ -30,13 +35,16 @@ internal static class LockCommand
                 invocation.Client.Root, parsed[0], log, () => mutex.AcquireAsync(signals.Stopping));
             return parsed.Count == 1
                 ? await HoldAsync(invocation, handle, log, signals.Stopping)
-                : await new LockedProgram([.. parsed.Arguments.Skip(1)], handle, options.TimeToLive).RunAsync(signals.Stopping);
+                : await new LockedProgram([.. parsed.Arguments.Skip(1)], handle, options.TimeToLive, log).RunAsync(signals.Stopping);
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {
             return parsed.Count == 1
                 ? ExitCode.Success
-                : throw new CommandException(ExitCode.Error, "stopped by a signal, so the program was not started");
+                : throw new CommandException(ExitCode.Error, "stopped by a signal, so the program was not started")
+                {
+                    IsInterrupt = signals.IsInterrupted,
+                };
         }
     }
 

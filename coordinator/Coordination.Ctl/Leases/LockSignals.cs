@@ -11,10 +11,11 @@ namespace Coordination.Ctl.Leases;
 /// </summary>
 internal sealed class LockSignals : IDisposable
 {
-    private readonly TaskCompletionSource<PosixSignal> _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<int> _program = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<PosixSignalRegistration> _registrations = [];
+    private volatile TaskCompletionSource<PosixSignal> _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _keys;
 
     public LockSignals()
     {
@@ -31,7 +32,7 @@ internal sealed class LockSignals : IDisposable
         }
     }
 
-    /// <summary>Gets a task that completes with the first signal that can end the program.</summary>
+    /// <summary>Gets a task with the first signal that can end the program. A Ctrl+C that it has survived is forgotten.</summary>
     public Task<PosixSignal> Received => _received.Task;
 
     /// <summary>Gets a task that completes when coordctl must stop the program.</summary>
@@ -65,9 +66,22 @@ internal sealed class LockSignals : IDisposable
         {
             Stop(signal);
         }
-        else if (Console.IsInputRedirected)
+        else
         {
-            _ = Task.Delay(OwnedWork.StopTimeout).ContinueWith(_ => Stop(signal), TaskScheduler.Default);
+            _ = FollowKeyAsync(signal, Interlocked.Increment(ref _keys));
+        }
+    }
+
+    private async Task FollowKeyAsync(PosixSignal signal, int number)
+    {
+        await Task.Delay(OwnedWork.StopTimeout);
+        if (Console.IsInputRedirected)
+        {
+            Stop(signal);
+        }
+        else if (number == Volatile.Read(ref _keys) && !Stopping.IsCompleted)
+        {
+            _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 

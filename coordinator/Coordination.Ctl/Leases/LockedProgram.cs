@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Leases.Guarding;
+using Coordination.Ctl.Running;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Recipes;
 
@@ -11,8 +12,13 @@ namespace Coordination.Ctl.Leases;
 /// Runs a program while a lock is held. Unlike the program of <c>coordctl run</c>, it shares the terminal and the process group. A program
 /// that succeeds can leave a daemon behind, as with etcdctl. In every other case, all its descendants end before the release.
 /// </summary>
-internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle handle, TimeSpan timeToLive)
+internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle handle, TimeSpan timeToLive, RunLog log)
 {
+    /// <summary>The exit code after a signal is this plus its number.</summary>
+    private const int Signalled = 128;
+
+    private const int Interrupted = Signalled + 2;
+
     /// <summary>A signal to the whole process group can end the program before the signal handler of coordctl runs.</summary>
     private static readonly TimeSpan SignalDelayMax = TimeSpan.FromMilliseconds(500);
 
@@ -87,6 +93,11 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
                 throw await DescribeLossAsync(DescribeEffect(hasExited && await program.Exit != GuardedProgram.Killed));
             }
         }
+        else if (guarded.Tree.Read() is [_, ..] left)
+        {
+            var ids = string.Join(' ', left.Select(static process => process.Id));
+            log.Write($"the program has left processes that continue without the lock: {ids}");
+        }
 
         await CheckExitAsync(await program.Exit, guarded.HasLostGuard ? ", because its guard process was killed" : "", signals);
     }
@@ -115,9 +126,11 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
     {
         if (code != 0)
         {
-            var stop = signals.Received.IsCompleted ? $" after coordctl got {await signals.Received}" : "";
+            var received = signals.Received;
+            await Task.WhenAny(received, Task.Delay(code > Signalled ? SignalDelayMax : TimeSpan.Zero));
+            var stop = received.IsCompleted ? $" after coordctl got {await received}" : "";
             _reason = RevocationReason.Failed($"the program exited with code {code}{stop}{cause}");
-            throw new CommandException(ExitCode.Error, $"exit status {code}{cause}");
+            throw new CommandException(ExitCode.Error, $"exit status {code}{cause}") { IsInterrupt = code == Interrupted && stop != "" };
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed class QueueSignals : IDisposable
     public QueueSignals()
     {
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(_signals.Stopping);
+
+        // Later handlers run first, so this one runs before Stopping is cancelled.
+        _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => IsInterrupted = true));
         Handle(PosixSignal.SIGHUP, stops: true);
         Handle(PosixSignal.SIGQUIT, stops: true);
         if (OperatingSystem.IsLinux())
@@ -26,6 +29,9 @@ internal sealed class QueueSignals : IDisposable
     }
 
     public CancellationToken Stopping => _stopping.Token;
+
+    /// <summary>Gets a value that indicates whether the process has received SIGINT.</summary>
+    public bool IsInterrupted { get; private set; }
 
     public void Dispose()
     {

@@ -14,7 +14,7 @@ internal sealed class RunLog(SystemdNotifier? systemd = null) : ILoggerFactory, 
         {
             Console.Error.WriteLine($"coordctl: {text}");
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // A full disk must not end the supervision of the program.
         }

@@ -112,7 +112,11 @@ internal sealed class Supervisor(
             leadership?.Explain(instance.Failure);
         }
 
-        await StopAsync(program, group, instance, ending);
+        if (!await StopAsync(program, group, instance, ending) && reason is null)
+        {
+            leadership?.Explain(RevocationReason.Failed("the program was killed, because it did not end within --stop-timeout"));
+        }
+
         if (reason is not null)
         {
             log.Write($"stopped the program, because the leadership of {leadership?.Election} {reason}");
@@ -121,7 +125,8 @@ internal sealed class Supervisor(
         return reason is not null && !signals.Stopping.IsCancellationRequested ? null : await program.Exit;
     }
 
-    private async Task StopAsync(ChildProcess program, ProgramGroup group, ProgramInstance instance, CancellationToken ending)
+    /// <summary>Returns false if the program had to be killed.</summary>
+    private async Task<bool> StopAsync(ChildProcess program, ProgramGroup group, ProgramInstance instance, CancellationToken ending)
     {
         using var hurry = CancellationTokenSource.CreateLinkedTokenSource(signals.Hurrying, ending);
         var draining = program.Exit.IsCompleted ? Task.CompletedTask : instance.DrainAsync(hurry.Token);
@@ -130,12 +135,14 @@ internal sealed class Supervisor(
         await Task.WhenAny(draining, program.Exit, AwaitCancellationAsync(hurry.Token));
         signals.StopProgram();
         await hurry.CancelAsync();
-        if (await Task.WhenAny(program.Exit, Task.Delay(settings.StopTimeout, CancellationToken.None)) != program.Exit)
+        var hasEnded = await Task.WhenAny(program.Exit, Task.Delay(settings.StopTimeout, CancellationToken.None)) == program.Exit;
+        if (!hasEnded)
         {
             log.Write($"killing the program, which has not ended within --stop-timeout ({Durations.Describe(settings.StopTimeout)})");
         }
 
         group.Kill();
         await draining;
+        return hasEnded;
     }
 }

@@ -25,6 +25,15 @@ public sealed class LockTerminalTests(SharedServer server) : IClassFixture<Share
         await run.Prints("cleaned");
     }
 
+    [Fact]
+    public async Task Ctrl_C_ends_the_calling_script()
+    {
+        await using var run = InTerminal(
+            $"set +m; trap : INT; bash -c \"{Lock} script -- sh -c 'kill -INT 0'; exit 7\"; echo script ended with $?");
+
+        Assert.EndsWith("130", await run.Prints("script ended with "), StringComparison.Ordinal);
+    }
+
     /// <summary>Runs commands in a new terminal, with job control.</summary>
     private static RunningProgram InTerminal(string commands) => new(
         "env", ["--default-signal=INT,TSTP,TTOU", "SHELL=/bin/bash", "script", "--quiet", "--command", $"set -m; {commands}", "/dev/null"]);

@@ -155,6 +155,43 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
     }
 
     [Fact]
+    public async Task A_failure_is_recorded_although_the_first_member_hangs()
+    {
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 3);
+        await cluster.StartAllSteady(Token);
+        using var channel = cluster.Ports[0].OpenChannel();
+        var status = await new Protocol.Etcd.Maintenance.MaintenanceClient(channel).StatusAsync(new(), cancellationToken: Token);
+        var follower = status.Leader == status.Header.MemberId ? 1 : 0;
+        var endpoints = $"--endpoints={cluster.Urls[follower]},{cluster.Urls[1 - follower]},{cluster.Urls[2]}";
+        var script = $"kill -STOP {cluster[follower].FindId()}; exit 3";
+
+        await using var run = new RunningProgram(
+            CtlProgram.Path, [endpoints, .. CtlProgram.Patience, "lock", "--ttl=600", "locks/hung", "--", "sh", "-c", script]);
+
+        Assert.Equal(1, await run.Exits());
+        cluster.Send(follower, Signal.Continue);
+        await CtlProgram.RunUntil("failed: the program exited with code 3", cluster.Urls[2], "history", "locks/hung");
+    }
+
+    [Fact]
+    public async Task A_slash_at_the_end_of_the_name_gives_a_warning()
+    {
+        await using var run = Run("slash/", "true");
+
+        await run.Prints("'slash/' does not exclude 'slash'");
+    }
+
+    [Theory]
+    [InlineData("2>/dev/full")]
+    [InlineData("2>&-")]
+    public async Task An_unwritable_error_output_does_not_change_the_exit_code(string redirection)
+    {
+        await using var run = Run("unwritable", "exit 3", $"sh -c 'exec \"$@\" {redirection}' sh");
+
+        Assert.Equal(1, await run.Exits());
+    }
+
+    [Fact]
     public async Task The_guard_is_not_called_coordctl()
     {
         await using var run = Run("name", "echo parent $(cat /proc/$PPID/comm)");
@@ -227,6 +264,7 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
 
         Assert.Equal(0, await run.Exits());
 
+        await run.Prints($"continue without the lock: {daemon}");
         Assert.DoesNotContain(") Z ", await File.ReadAllTextAsync($"/proc/{daemon}/stat", Token), StringComparison.Ordinal);
         Signal.Send(daemon, Signal.Killed);
     }

@@ -19,6 +19,17 @@ public sealed class LeaderRunTests(SharedServer server) : IClassFixture<SharedSe
 
     public void Dispose() => File.Delete(_lockFile);
 
+    [Fact]
+    public async Task The_timeline_shows_a_program_that_had_to_be_killed()
+    {
+        await using var run = Script.Run(server, "--leader stubborn --stop-timeout 100ms", $"trap '' TERM; echo started; {Script.Idle}");
+        await run.Prints("started");
+
+        await run.Stop();
+
+        await CtlProgram.RunUntil("failed: the program was killed", server.Url, "history", "elections/stubborn");
+    }
+
     [Theory]
     [InlineData(Signal.Killed)]
     [InlineData(Signal.Stop)]
