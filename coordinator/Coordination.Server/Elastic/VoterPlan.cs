@@ -23,6 +23,11 @@ internal sealed class VoterPlan(
     /// </summary>
     private static readonly TimeSpan ShrinkDelay = TimeSpan.FromSeconds(2);
 
+    /// <summary>
+    /// The least time in which a new member can open its peer port. Without it, a slow machine would lose every learner during its start.
+    /// </summary>
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(30);
+
     private readonly Seat[] _voters = [.. seats.Where(static seat => !seat.IsLearner)];
 
     /// <summary>Returns the next change; null if there is nothing to do now.</summary>
@@ -130,7 +135,8 @@ internal sealed class VoterPlan(
     /// <summary>A learner responds only when it has the data. Until then, its connection and its reports show that it is alive.</summary>
     private bool IsLost(Seat seat) => seat.HasLostData
         || (seat.Silence >= options.ReplaceAfter
-            && (seat.HasStarted || !seat.IsConnected || seat.State is not (ProcessState.Standby or ProcessState.Starting)));
+            && (seat.HasStarted || seat.State is not (ProcessState.Standby or ProcessState.Starting)
+                || (!seat.IsConnected && seat.Silence >= StartTime)));
 
     private bool Stays(Seat seat) =>
         seat is { IsDraining: false, State: not (ProcessState.Leaving or ProcessState.Stopped) } && !IsLost(seat);

@@ -5,7 +5,8 @@ namespace Coordination.Server.Tests.Elastic;
 /// <summary>
 /// Members are written as words, and numbered from 1: ok, silent (for a moment), down (for some seconds), lost, leaving (for some seconds),
 /// announcing (has just begun to leave), needed (leaving, and a partition needs it), stopped, emptied (its process has no data),
-/// copying and copied (learners), abandoned (a learner whose process is gone), unreachable (a learner behind a firewall).
+/// copying and copied (learners), abandoned (a learner whose process is gone), unreachable (a learner behind a firewall),
+/// slow (a learner that has not opened its port yet).
 /// </summary>
 public sealed class VoterPlanTests
 {
@@ -20,6 +21,7 @@ public sealed class VoterPlanTests
     [InlineData("ok ok stopped", "add")]
     [InlineData("ok ok announcing", "add")]
     [InlineData("ok ok leaving copying", "wait")]
+    [InlineData("ok ok leaving slow", "wait")]
     [InlineData("ok ok leaving unreachable", "remove 4")]
     [InlineData("ok ok leaving copied", "promote 4")]
     [InlineData("ok ok leaving ok", "remove 3")]
@@ -116,7 +118,7 @@ public sealed class VoterPlanTests
 
     private static VoterStep? FindStep(Seat[] seats, Standby[] standbys, int voters) => new VoterPlan(
         seats, standbys, arePartitionsMoving: false,
-        new ElasticOptions(static _ => Task.FromResult(Enumerable.Empty<Uri>()), voters, TimeSpan.FromMinutes(1))).FindStep();
+        new ElasticOptions(static _ => Task.FromResult(Enumerable.Empty<Uri>()), voters, 2 * Seconds)).FindStep();
 
     private static Seat[] SeatsOf(string members) =>
         [.. members.Split(' ').Select(static (kind, i) => SeatOf(kind, new Seat((ulong)i + 1, $"{i + 1}") { IsLeader = i == 0 }))];
@@ -135,6 +137,7 @@ public sealed class VoterPlanTests
         "copied" => seat with { IsLearner = true, HasVote = false },
         "copying" => SeatOf("copied", seat) with { HasStarted = false, Silence = Hour, State = ProcessState.Starting },
         "unreachable" => SeatOf("copying", seat) with { IsConnected = false },
+        "slow" => SeatOf("unreachable", seat) with { Silence = 4 * Seconds },
         "abandoned" => SeatOf("copying", seat) with { State = ProcessState.Unknown },
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
