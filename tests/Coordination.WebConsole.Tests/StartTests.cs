@@ -11,6 +11,7 @@ public sealed class StartTests(ConsoleServer server)
     public async Task State_of_the_cluster_is_shown_before_the_program_which_leaves_out_the_editor()
     {
         await server.Client.KeyValues.PutAsync($"queues/at-start/dead/{1:d20}", "letter", cancellationToken: Cancelled);
+        await server.Client.KeyValues.PutAsync("queues/at-start/tail", "1", cancellationToken: Cancelled);
         await using var page = await server.OpenAsync("jobs");
         page.IsReusable = false;
         var requests = new ConcurrentQueue<string>();
