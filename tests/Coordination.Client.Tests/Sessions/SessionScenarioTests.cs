@@ -131,7 +131,8 @@ public sealed class SessionScenarioTests
             _pending.AddRange(request.Operations);
         }
 
-        return string.Join(' ', _pending[known..].CountBy(NameOf).Select(static one => one.Key + (one.Value > 1 ? $"*{one.Value}" : "")));
+        var groups = _pending[known..].GroupBy(NameOf, static (name, items) => (Name: name, Count: items.Count()));
+        return string.Join(' ', groups.Select(static one => one.Name + (one.Count > 1 ? $"*{one.Count}" : "")));
     }
 
     private void Pass(double seconds, bool responds)
