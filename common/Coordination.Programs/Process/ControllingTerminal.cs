@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace Coordination.Programs;
 
-/// <summary>The terminal of this process, whatever its standard streams are.</summary>
+/// <summary>Helpers for job control. They also work when the standard streams are redirected.</summary>
 [SupportedOSPlatform("linux")]
 internal static class ControllingTerminal
 {

@@ -125,7 +125,7 @@ internal sealed class Supervisor(
         return reason is not null && !signals.Stopping.IsCancellationRequested ? null : await program.Exit;
     }
 
-    /// <summary>Returns false if the program had to be killed.</summary>
+    /// <summary>Stops the program. Returns true if it exited before the stop timeout.</summary>
     private async Task<bool> StopAsync(ChildProcess program, ProgramGroup group, ProgramInstance instance, CancellationToken ending)
     {
         using var hurry = CancellationTokenSource.CreateLinkedTokenSource(signals.Hurrying, ending);
