@@ -31,6 +31,9 @@ internal sealed record HolderDocument(string? Host, string? Process, int? Pid, s
     /// </summary>
     public IReadOnlyDictionary<string, string>? Holds { get; init; }
 
+    /// <summary>Gets true for a waiter that also waits for keys outside of its queue, and otherwise null.</summary>
+    public bool? Blocked { get; init; }
+
     /// <summary>Gets a holder's maximum hold time. It is negative if the holder means to keep the lock, and null if unknown.</summary>
     public double? MaxHoldSeconds { get; init; }
 

@@ -69,8 +69,8 @@ internal static class ElectCommand
     {
         using var log = new RunLog();
         _ = election.WarnOfNamesakeAsync(log, stop);
-        await using var leadership = await BlockingKeys.ExplainAsync(
-            invocation.Client.Root, invocation.Parsed[0], log, () => election.CampaignAsync(proposal, stop));
+        await BlockingKeys.WarnAsync(invocation.Client.Root, invocation.Parsed[0], log, stop);
+        await using var leadership = await election.CampaignAsync(proposal, stop);
         await ShowAsync(invocation, leadership.Candidate);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leadership.LostToken, leadership.HandoverToken);
         await Task.Delay(Timeout.Infinite, end.Token).ContinueWith(static _ => { }, TaskScheduler.Default);

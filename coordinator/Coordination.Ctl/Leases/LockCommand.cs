@@ -30,9 +30,10 @@ internal static class LockCommand
         try
         {
             _ = ShortNames.WarnOfNamesakeAsync(invocation.Client.Root, ShortNames.Locks, parsed[0], log, signals.Stopping);
-            var mutex = new DistributedMutex(invocation.Client.Root, parsed[0], options);
-            await using var handle = await BlockingKeys.ExplainAsync(
-                invocation.Client.Root, parsed[0], log, () => mutex.AcquireAsync(signals.Stopping));
+            var isBlocked = await BlockingKeys.WarnAsync(invocation.Client.Root, parsed[0], log, signals.Stopping);
+            var mutex = new DistributedMutex(
+                invocation.Client.Root, parsed[0], options with { IsBlocked = isBlocked, ParentHolds = LockVariables.FindHolds() });
+            await using var handle = await mutex.AcquireAsync(signals.Stopping);
             return parsed.Count == 1
                 ? await HoldAsync(invocation, handle, log, signals.Stopping)
                 : await new LockedProgram([.. parsed.Arguments.Skip(1)], handle, options.TimeToLive, log).RunAsync(signals.Stopping);

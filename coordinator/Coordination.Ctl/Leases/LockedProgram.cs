@@ -22,11 +22,7 @@ internal sealed class LockedProgram(IReadOnlyList<string> command, LockHandle ha
     /// <summary>A signal to the whole process group can end the program before the signal handler of coordctl runs.</summary>
     private static readonly TimeSpan SignalDelayMax = TimeSpan.FromMilliseconds(500);
 
-    private readonly Dictionary<string, string> _variables = new()
-    {
-        ["ETCD_LOCK_KEY"] = handle.Key.ToString(),
-        ["ETCD_LOCK_REV"] = $"{handle.FencingToken.Value}",
-    };
+    private readonly Dictionary<string, string> _variables = LockVariables.Describe(handle);
 
     /// <summary>The reason for the timeline, if it is not the message of the error.</summary>
     private RevocationReason? _reason;

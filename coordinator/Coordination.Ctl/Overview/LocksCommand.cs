@@ -27,6 +27,7 @@ internal static class LocksCommand
                 waiter.Queue,
                 waiter.Position > 0 ? new Cell("waiting", CellColor.Yellow)
                     : FindBlockingKey(waiter, keys) is { } blocking ? new Cell($"blocked by {blocking}", CellColor.Yellow)
+                    : waiter.Description is { Blocked: true } ? new Cell("blocked by an older key", CellColor.Yellow)
                     : new Cell("held", CellColor.Green),
                 waiter.Description?.Host,
                 waiter.Description?.Process,

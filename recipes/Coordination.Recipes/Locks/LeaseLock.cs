@@ -195,7 +195,7 @@ internal sealed class LeaseLock(
         {
             using var limit = new LinkedToken(cancellationToken, session.LostToken);
             var canWait = wait is not { HasPassed: true };
-            var value = HolderDescriptions.DescribeAttempt(joined, Interlocked.Increment(ref _attempts));
+            var value = HolderDescriptions.DescribeAttempt(joined, Interlocked.Increment(ref _attempts), options);
             if (await entry.TryEnterAsync(value, canWait, limit.Token).ConfigureAwait(false) is { } status
                 && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {
@@ -303,6 +303,13 @@ internal sealed class LeaseLock(
         if (delay is not null)
         {
             await delay.WriteMarkerAsync(holder, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (options.IsBlocked)
+        {
+            // The timeline cannot see when the other keys are gone, so the hold begins with this description.
+            var description = DescribeHolder(joined, Time.GetUtcNow());
+            await Descriptions.AddHolderAsync(session, holder, description).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         // The response showed that the key exists, but this process may have been paused since.

@@ -39,6 +39,12 @@ public sealed record LockOptions
     /// <summary>Gets a value that indicates whether each key below the name is a waiter, as for etcd's services and tools.</summary>
     internal bool CountsAllKeys { get; init; }
 
+    /// <summary>Gets a value that indicates whether the caller has found such a key outside of the queue.</summary>
+    internal bool IsBlocked { get; init; }
+
+    /// <summary>Gets the keys and fencing tokens of locks that parent processes hold; null for none.</summary>
+    internal IReadOnlyDictionary<string, string>? ParentHolds { get; init; }
+
     /// <summary>Gets the waiter table of the server that acquires the lock for its client; null in other processes.</summary>
     internal ILocalQueues? Table { get; init; }
 

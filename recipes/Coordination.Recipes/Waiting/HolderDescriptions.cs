@@ -18,9 +18,13 @@ internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix
             KeyOf(session), HolderDocument.Describe(time), new PutOptions { Lease = session.Id }, session.LostToken));
 
     /// <summary>Returns the value of a lock's key. It names the locks that the caller's flow holds, which reveals deadlocks.</summary>
-    public static byte[] DescribeAttempt(DateTimeOffset joined, long attempt) => SelfWaitCheck.FindHolds() is { } holds
-        ? (HolderDocument.OfThisProcess(joined, attempt: $"{attempt:x}") with { Holds = holds }).Write()
-        : HolderDocument.Describe(joined, attempt);
+    public static byte[] DescribeAttempt(DateTimeOffset joined, long attempt, LockOptions options)
+    {
+        var (holds, blocked) = (options.ParentHolds ?? SelfWaitCheck.FindHolds(), options.IsBlocked ? true : (bool?)null);
+        return holds is null && blocked is null
+            ? HolderDocument.Describe(joined, attempt)
+            : (HolderDocument.OfThisProcess(joined, attempt: $"{attempt:x}") with { Holds = holds, Blocked = blocked }).Write();
+    }
 
     /// <summary>Replaces the description of a waiter that has acquired the lock.</summary>
     public Task AddHolderAsync(LeaseSession session, OwnedKey holder, HolderDocument description) =>

@@ -317,6 +317,33 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
     }
 
     [Fact]
+    public async Task A_waiter_behind_a_nested_lock_is_no_holder_in_the_timeline()
+    {
+        await using var client = new CoordinationClient(server.Url);
+        await using var nested = await new DistributedMutex(client.Root, "db/users").AcquireAsync(Token);
+        await using var run = Run("db", "true");
+        await Eventually.Holds(async () =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("db/"), cancellationToken: Token)).KeyValues.Count == 2);
+        await CtlProgram.RunUntil("still held", server.Url, "history", "db/users");
+        Assert.DoesNotContain("still held", await CtlProgram.Run(server.Url, "history", "db", "--since=1h"), StringComparison.Ordinal);
+        Assert.Contains("blocked by", await CtlProgram.Run(server.Url, "locks"), StringComparison.Ordinal);
+
+        await nested.DisposeAsync();
+
+        Assert.Equal(0, await run.Exits());
+        await CtlProgram.RunUntil("released", server.Url, "history", "db");
+    }
+
+    [Fact]
+    public async Task A_nested_command_publishes_the_outer_lock_for_the_doctor()
+    {
+        await using var run = Run("outer", $"{CtlProgram.Path} --endpoints={server.Url} lock inner -- sh -c "
+            + $"'{CtlProgram.Path} --endpoints={server.Url} watch --rev=$ETCD_LOCK_REV $ETCD_LOCK_KEY'");
+
+        await run.Prints("\"holds\":{\"outer/");
+    }
+
+    [Fact]
     public async Task A_lost_lock_kills_an_orphan_whose_main_thread_has_exited()
     {
         const string Threads = "import ctypes, threading, time; threading.Thread(target=time.sleep, args=[600]).start(); "

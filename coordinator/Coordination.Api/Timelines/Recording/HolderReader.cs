@@ -16,6 +16,9 @@ internal sealed class HolderReader(ITimelineHost host)
     /// <summary>Returns whether a description says that its process has the lock.</summary>
     public static bool HasAcquired(ReadOnlySpan<byte> value) => value is [(byte)'{', ..] && value.IndexOf("\"acquired\":\""u8) > 0;
 
+    /// <summary>Returns whether a description says that its process also waits for keys outside of the queue.</summary>
+    public static bool IsBlocked(ReadOnlySpan<byte> value) => value is [(byte)'{', ..] && value.IndexOf("\"blocked\":true"u8) > 0;
+
     /// <summary>Returns a holder that has only its user and application.</summary>
     /// <param name="user">The user; null if it is unknown, because the key was written before the recording began.</param>
     /// <param name="lease">The lease of the key.</param>

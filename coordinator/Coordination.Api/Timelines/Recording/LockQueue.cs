@@ -57,7 +57,10 @@ internal sealed class LockQueue(string name)
     {
         for (var i = 0; i < _claims.Count && (i == 0 || (_claims[0].IsReader && _claims[i].IsReader)); i++)
         {
-            Hold(_claims[i], writer);
+            if (!_claims[i].IsBlocked)
+            {
+                Hold(_claims[i], writer);
+            }
         }
     }
 
@@ -77,6 +80,12 @@ internal sealed class LockQueue(string name)
         public bool IsReader => isReader;
 
         public Holder Holder { get; set; } = holder;
+
+        /// <summary>Gets or sets a value that indicates whether it also waits for keys outside of the queue.</summary>
+        public bool IsBlocked { get; set; }
+
+        /// <summary>Gets or sets a value that indicates whether it has waited, and has not yet confirmed that it has the lock.</summary>
+        public bool IsUnconfirmed { get; set; }
 
         /// <summary>Gets or sets its record; null while it waits.</summary>
         public OpenRecord? Hold { get; set; }

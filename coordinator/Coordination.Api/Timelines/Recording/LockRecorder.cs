@@ -33,7 +33,9 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
         {
             var process = holders.Read(value, user, key.Lease);
             _described.Set(key.Lease, process);
-            Describe(FindQueue(queue[..^RecordedKeys.Holders.Length])?.Find(key.Lease), process);
+            var candidate = FindQueue(queue[..^RecordedKeys.Holders.Length])?.Find(key.Lease);
+            Describe(candidate, process);
+            candidate?.IsUnconfirmed &= !HolderReader.HasAcquired(value);
         }
         else if (!queue.IsEmpty)
         {
@@ -61,9 +63,7 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
             _changed.Add(queue);
             if (claim.Hold is { } hold)
             {
-                var cause = causes.OfHold(write, key, claim.Holder);
-                var isHandedOver = cause.Ending == Ending.Released && queue.Successor is { } successor && successor != $"{claim.Lease:x}";
-                writer.Close(hold, isHandedOver ? EndCause.HandedOver : cause);
+                writer.Close(hold, Refine(causes.OfHold(write, key, claim.Holder), queue, claim));
             }
         }
     }
@@ -98,6 +98,15 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
         }
     }
 
+    /// <summary>Adds what only the queue shows: a handover, or a process that may have died before its turn.</summary>
+    private static EndCause Refine(EndCause cause, LockQueue queue, LockQueue.Claim claim) => cause.Ending switch
+    {
+        Ending.Released when queue.Successor is { } successor && successor != $"{claim.Lease:x}" => EndCause.HandedOver,
+        Ending.Expired or Ending.Crashed when claim is { IsUnconfirmed: true, Holder.Process.Length: > 0 } && cause.Detail.Length == 0 =>
+            cause with { Detail = "it never confirmed the hold, so it may have stopped while it waited" },
+        _ => cause,
+    };
+
     private void Enter(ReadOnlySpan<byte> name, in KeyValue key, Holder holder, bool isReader, bool isScan)
     {
         var isNew = key.Version == 1 || isScan;
@@ -108,11 +117,19 @@ internal sealed class LockRecorder(RecordWriter writer, HolderReader holders, En
 
         _changed.Add(queue);
         var claim = isNew ? Add(queue, key, holder, isReader) : queue.Find(key.Lease);
+        if (claim is null)
+        {
+            return;
+        }
+
         Describe(claim, isNew ? _described.Find(key.Lease) : holder);
+        claim.IsBlocked = HolderReader.IsBlocked(key.Value.Span);
+        claim.IsUnconfirmed |= isNew && !isScan && !queue.IsFirst(claim);
 
         // The store does not know the permits of a semaphore, so only their descriptions show the further holders.
-        if (claim is not null && (isScan || !queue.IsFirst(claim)) && HolderReader.HasAcquired(key.Value.Span))
+        if ((isScan || claim.IsUnconfirmed || !queue.IsFirst(claim)) && HolderReader.HasAcquired(key.Value.Span))
         {
+            claim.IsUnconfirmed = false;
             queue.Hold(claim, writer);
         }
     }

@@ -122,6 +122,38 @@ public sealed class LockRecorderTests
     }
 
     [Fact]
+    public void A_blocked_waiter_has_no_hold_until_it_has_acquired_the_lock()
+    {
+        var blocked = RecordedReplica.Process("p1")[..^1] + ""","blocked":true}""";
+        _replica.Release(Name, 1, _replica.Put($"{Name}/1", blocked, 1));
+        _replica.Put($"{Name}/1", blocked, 1);
+        _replica.Enter(Name, 2);
+        Assert.Empty(_replica.Describe(Name));
+
+        _replica.Put($"{Name}/1", RecordedReplica.Process("p1", hasAcquired: true), 1);
+
+        Assert.Equal(["p1 7 on web: still held"], _replica.Describe(Name));
+        Assert.Equal("2026-01-31T00:00:07.000Z", _replica.Read(Name).Entries.Single().Start);
+    }
+
+    [Theory]
+    [InlineData("locks/a", "locks/a")]
+    [InlineData("elections/a", "elections/a.holders")]
+    public void A_waiter_that_never_confirms_its_hold_may_have_died_before_its_turn(string name, string descriptions)
+    {
+        long[] leases = [1, 2, 3];
+        Array.ForEach(leases, lease => _replica.Enter(name, lease));
+        _replica.Apply(LeaseEndMarks.Expire(1));
+        _replica.Apply(LeaseEndMarks.Expire(2));
+        _replica.Put($"{descriptions}/3", RecordedReplica.Process("p3", hasAcquired: true), 3);
+        _replica.Apply(LeaseEndMarks.Expire(3));
+
+        Assert.Equal(
+            ["", "it never confirmed the hold, so it may have stopped while it waited", ""],
+            _replica.Read(name).Entries.Select(static entry => entry.Detail));
+    }
+
+    [Fact]
     public void A_leader_has_its_proposal_its_process_and_its_handover()
     {
         _replica.Put("elections/a/1", "first", 1);
