@@ -4,6 +4,7 @@ import { CoordinationError, LockBusyError } from "./errors.js";
 import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
 import { Caller } from "./recipes/caller.js";
 import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
+import { runInFlow } from "./recipes/flow.js";
 import { findHolder, type LockHolder, nameCandidate } from "./recipes/holder.js";
 import { Holds } from "./recipes/holds.js";
 import type { Lock } from "./recipes/lock.js";
@@ -40,7 +41,7 @@ export class Client implements AsyncDisposable {
       throw new LockBusyError(`${name} is still held after ${options.waitMs} ms`);
     }
 
-    return runUnder(lock, work, options.signal);
+    return runUnder(lock, () => runInFlow(lock, work), options.signal);
   }
 
   /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */

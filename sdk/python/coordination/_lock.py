@@ -11,6 +11,7 @@ from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
 from ._jobs import Jobs, Trackable
 from ._recipes.position import Owner, Position
+from ._session.leases import Ending
 from ._tasks import settle, spawn
 from ._thread import Call, Loop, post, start
 
@@ -114,6 +115,12 @@ class BaseLock:
             self._begin_release()
             raise
 
+    def _exit(self, failure: tuple[object, ...]) -> bool:
+        """Returns whether a block has succeeded. The timeline gets its error, unless the work was signalled before."""
+        if not self.is_lost and (error := next((part for part in failure if isinstance(part, Exception)), None)) is not None:
+            self._position.lease.ending = Ending.of_failure(error)
+        return all(part is None for part in failure)
+
     def _await_jobs(self) -> Call[None]:
         return Call(self._loop, lambda: self._position.await_jobs(self._position.jobs.has_tracked))
 
@@ -181,13 +188,13 @@ class Lock(BaseLock):
         return self
 
     def __exit__(self, *failure: object) -> None:
-        self._release(_is_success(failure))
+        self._release(self._exit(failure))
 
     async def __aenter__(self) -> "Lock":
         return self.__enter__()
 
     async def __aexit__(self, *failure: object) -> None:
-        await _await_release(self._begin_release(_is_success(failure)))
+        await _await_release(self._begin_release(self._exit(failure)))
 
     def _release(self, is_success: bool) -> None:
         call = self._begin_release(is_success)
@@ -232,7 +239,7 @@ class AsyncLock(BaseLock):
         return self
 
     async def __aexit__(self, *failure: object) -> None:
-        await _await_release(self._begin_release(_is_success(failure)))
+        await _await_release(self._begin_release(self._exit(failure)))
 
     @staticmethod
     def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:
@@ -253,10 +260,6 @@ def acquire_async(call: Call[Position | None], wrap: Callable[[Position | None],
 
     jobs = follow_threads(Jobs())
     return wait()
-
-
-def _is_success(failure: tuple[object, ...]) -> bool:
-    return all(part is None for part in failure)
 
 
 async def _await_release(call: Call[None]) -> None:

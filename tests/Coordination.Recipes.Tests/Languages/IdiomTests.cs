@@ -14,7 +14,8 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("sigterm"), InlineData("unreleased"), InlineData("loss"), InlineData("leader"), InlineData("cancellations")]
     [InlineData("input"), InlineData("sizes"), InlineData("tracked"), InlineData("untracked"), InlineData("exit"), InlineData("resigned")]
-    [InlineData("timeouts"), InlineData("holder"), InlineData("balanced"), InlineData("reasons")]
+    [InlineData("timeouts"), InlineData("holder"), InlineData("balanced"), InlineData("reasons"), InlineData("nested")]
+    [InlineData("confirmed")]
     public async Task A_case_passes_in_both_languages(string name)
     {
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
@@ -25,7 +26,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi"), InlineData("shutdown"), InlineData("swallowed")]
     [InlineData("batch"), InlineData("tasks"), InlineData("join"), InlineData("restarted"), InlineData("abandoned"), InlineData("own")]
     [InlineData("late"), InlineData("pending"), InlineData("reraised"), InlineData("restart"), InlineData("autospec")]
-    [InlineData("paused"), InlineData("parts"), InlineData("nested")]
+    [InlineData("paused"), InlineData("parts")]
     public async Task A_case_passes_in_Python(string name)
     {
         await ClientPackages.RequireModulesAsync("anyio", "gevent", "uvloop");

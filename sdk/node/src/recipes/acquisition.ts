@@ -6,6 +6,7 @@ import { toError } from "../session/messages.js";
 import { timedOut, withAny } from "../signals.js";
 import { backoffMs, checkMs, now, pause } from "../time.js";
 import { awaitDelay, writeMarker } from "./delay.js";
+import { findHolds } from "./flow.js";
 import { describeProcess } from "./holder.js";
 import { Position } from "./position.js";
 import { followSuccession, publishPriority } from "./succession.js";
@@ -42,6 +43,7 @@ export class Acquisition {
   readonly #delayMs: number;
   readonly #priority: number;
   readonly #deadline: number;
+  readonly #holds = findHolds();
   #namesMarker: boolean;
   #hasWaited = false;
 
@@ -107,7 +109,7 @@ export class Acquisition {
   }
 
   async #createPosition(signal: AbortSignal): Promise<Position> {
-    const [{ leases }, queue, value] = [this.context, `${this.#name}/`, this.proposal ?? describeProcess()];
+    const [{ leases }, queue, value] = [this.context, `${this.#name}/`, this.proposal ?? describeProcess(this.#holds)];
     const delayMarker = this.#namesMarker ? `${this.#name}.delay` : "";
     const spareTtlMs = this.proposal === undefined ? this.#ttlMs : undefined;
     const lease = (spareTtlMs && leases.takeSpare(spareTtlMs, queue)) || (await leases.grant(this.#ttlMs, signal));
@@ -131,8 +133,8 @@ export class Acquisition {
     }
 
     if (this.proposal !== undefined && ticket.stage !== "ended") {
-      const description = put(`${this.#name}.holders/${lease.id.toString(16)}`, describeProcess(), lease.id);
-      position.description = store.commit([], [description]).catch(ignore);
+      const { key, value } = (position.described = { key: `${this.#name}.holders/${lease.id.toString(16)}`, value: describeProcess() });
+      position.description = store.commit([], [put(key, value, lease.id)]).catch(ignore);
       void followSuccession(position, this.#name);
     }
 

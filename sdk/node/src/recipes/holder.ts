@@ -33,22 +33,22 @@ export function nameCandidate(): string {
 }
 
 /** Busy locks need many descriptions in each millisecond. */
-export function describeProcess(): string {
+export function describeProcess(holds?: Record<string, string>): string {
   const at = Date.now();
   if (at !== described.at) {
     described = { at, text: JSON.stringify({ host, process: process.title.slice(0, 256), pid: process.pid, since: new Date(at) }) };
   }
 
-  return described.text;
+  return holds ? JSON.stringify({ ...JSON.parse(described.text), holds }) : described.text;
 }
 
 /** Publishes the time of the acquisition, by which the doctor finds stuck locks, and signals work that exceeds its maximum hold time. */
 export function superviseHold(lock: Lock, maxHoldMs: number | undefined): void {
-  const [{ context, ticket }, acquired, deadline] = [lock.position, new Date(), now() + (maxHoldMs ?? Infinity)];
+  const [{ context, lease, described: own }, acquired, deadline] = [lock.position, new Date(), now() + (maxHoldMs ?? Infinity)];
   const describe = () => {
     const maxHoldSeconds = maxHoldMs === Infinity ? -1 : maxHoldMs && maxHoldMs / 1000;
-    const value = JSON.stringify({ ...JSON.parse(ticket.acquire!.value), acquired, maxHoldSeconds });
-    const write = () => context.store.commit([isCreatedAt(lock.key, lock.fencingToken)], [put(lock.key, value)]);
+    const value = JSON.stringify({ ...JSON.parse(own.value), acquired, maxHoldSeconds });
+    const write = () => context.store.commit([isCreatedAt(lock.key, lock.fencingToken)], [put(own.key, value, lease.id)]);
     context.descriptions.run(async () => lock.remainingMs > 0 && write()).catch(ignore);
   };
   lock.checkLimit = () => {

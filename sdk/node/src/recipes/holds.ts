@@ -39,10 +39,7 @@ export class Holds {
         this.#changed.notify();
       });
       lock.caller = caller;
-      if (acquisition.proposal === undefined) {
-        superviseHold(lock, acquisition.maxHoldMs);
-      }
-
+      superviseHold(lock, acquisition.proposal === undefined ? acquisition.maxHoldMs : undefined);
       if (this.#locks.add(lock).size === 1) {
         setExitHandler(this.#onExit, true);
       }

@@ -19,6 +19,8 @@ export class Position {
   onLoss: (() => void) | undefined;
   /** The delay marker that this holder has written. */
   marker: string | undefined;
+  /** The key and value that describe its process. A candidate has a second key for that. */
+  described: { key: string; value: string };
   /** The write of a candidate's description. It never rejects. */
   description: Promise<unknown> | undefined;
   #ended: AbortController | undefined;
@@ -28,6 +30,7 @@ export class Position {
   /** @param spareTtlMs The TTL for which the next lock can reuse the lease; none if it has other keys. */
   constructor(readonly context: Context, readonly lease: Lease, acquire: Acquire, readonly spareTtlMs: number | undefined) {
     this.ticket = new Ticket(acquire.key, lease.ttlMs, acquire);
+    this.described = acquire;
     this.ticket.onChange = lease.onEnd = () => {
       this.check();
       this.changed.notify();
@@ -93,9 +96,10 @@ export class Position {
       await within(DESCRIPTION_MS, this.description);
     }
 
-    // A lost holder leaves its marker, so the lock delay applies, and the revocation gives the reason.
+    // A lost holder leaves its marker, so the lock delay applies. An abnormal ending leaves the key to the revocation.
     if (this.marker && !this.loss) {
-      const deletion = store.commit([isCreatedAt(ticket.key, ticket.token)], [remove(ticket.key), remove(this.marker)]);
+      const keys = lease.ending ? [this.marker] : [ticket.key, this.marker];
+      const deletion = store.commit([isCreatedAt(ticket.key, ticket.token)], keys.map(remove));
       isLate = !(await within(patienceMs, deletion.catch(ignore)));
     } else if (!lease.ending && session.change().tickets.tryRelease(ticket)) {
       isLate = !(await this.changed.until(() => ticket.stage === "ended", undefined, patienceMs));

@@ -65,11 +65,6 @@ export async function runAsLeader(
         state.isDone = !leadership.isLost;
       }
     } catch (error) {
-      if (!leadership.isLost) {
-        const text = types.isNativeError(error) ? `${error.name}: ${error.message}` : inspect(error);
-        leadership.position.lease.ending = { reason: "failed", detail: Buffer.from(text.slice(0, DETAIL_LENGTH_MAX)).toString() };
-      }
-
       if (!isCausedBy(leadership.signal, error)) {
         throw error;
       }
@@ -103,15 +98,25 @@ export async function runAsLeader(
   }
 }
 
-/** Runs the function, and waits for its jobs. They are signalled only if it fails. */
+/** Runs the function, and waits for its jobs. They are signalled only if it fails. The timeline gets its error. */
 async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
-  const result = await work(lock);
-  if (types.isGeneratorObject(result)) {
-    throw new TypeError("the work is a generator, which would run after the release; return an array instead");
-  }
+  try {
+    const result = await work(lock);
+    if (types.isGeneratorObject(result)) {
+      throw new TypeError("the work is a generator, which would run after the release; return an array instead");
+    }
 
-  await lock.jobs.untilEnded();
-  return result;
+    await lock.jobs.untilEnded();
+    return result;
+  } catch (error) {
+    // Work that was signalled usually ends with an error, which is no failure.
+    if (!lock.isLost) {
+      const text = types.isNativeError(error) ? `${error.name}: ${error.message}` : inspect(error);
+      lock.position.lease.ending = { reason: "failed", detail: Buffer.from(text.slice(0, DETAIL_LENGTH_MAX)).toString() };
+    }
+
+    throw error;
+  }
 }
 
 /** Signals the work for a handover and before a loss, and reports work that ignores the signal. */

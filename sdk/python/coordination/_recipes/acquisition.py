@@ -58,8 +58,7 @@ class Acquisition:
                 is_held = await self._wait(position)
                 if position.remaining():
                     if is_held:
-                        if self._is_lock and (acquire := position.ticket.acquire):
-                            supervise_hold(position, acquire["value"], self._max_hold)
+                        supervise_hold(position, self._max_hold)
                         return position
                     await position.leave()
                     return None
@@ -101,8 +100,8 @@ class Acquisition:
         if not await changed.until(lambda: ticket.stage != "entering", settings.request_timeout + settings.attempt_timeout):
             raise session.describe_outage(ticket)
         if not self._is_lock and not ticket.end:
-            description = put(f"{self._name}.holders/{position.lease.id:x}", describe_process(), position.lease.id)
-            position.description = spawn(self._context.store.commit([], description))
+            position.described = (f"{self._name}.holders/{position.lease.id:x}", describe_process())
+            position.description = spawn(self._context.store.commit([], put(*position.described, position.lease.id)))
             spawn(changed.race(Succession(position, self._name).follow(), position.has_ended))
         self._has_waited |= ticket.stage == "waiting"
         if not await changed.until(lambda: ticket.stage != "waiting", self._deadline - now()) and not session.is_connected:

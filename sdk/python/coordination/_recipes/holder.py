@@ -54,14 +54,15 @@ def describe_process(holds: Sequence[tuple[str, str]] = ()) -> str:
     return json.dumps({**process, "holds": dict(holds)} if holds else process)
 
 
-def supervise_hold(position: Position, description: str, max_hold: float | None) -> None:
+def supervise_hold(position: Position, max_hold: float | None) -> None:
     """Publishes the time of the acquisition, by which the doctor finds stuck locks, and signals work that exceeds its maximum hold time."""
     async def describe() -> None:
         limit = {} if max_hold is None else {"maxHoldSeconds": -1 if max_hold == math.inf else max_hold}
+        key, description = position.described
         value = json.dumps({**json.loads(description), "acquired": acquired, **limit})
         async with position.context.descriptions:
             if not position.has_ended():
-                await position.context.store.commit([is_created_at(ticket.key, ticket.token)], put(ticket.key, value))
+                await position.context.store.commit([is_created_at(ticket.key, ticket.token)], put(key, value, position.lease.id))
 
     def exceed() -> None:
         if position.has_ended():

@@ -1,5 +1,4 @@
 import asyncio
-import traceback
 from dataclasses import dataclass, field
 
 from .._connection.http import Request, segment
@@ -16,9 +15,6 @@ _RETRY_SECONDS = 1.0
 
 # A leader's work is signalled this long before its lease can end.
 _STOP_MARGIN_SECONDS = 1.0
-
-# Members keep no more of an error.
-_DETAIL_LENGTH_MAX = 200
 
 
 @dataclass(frozen=True)
@@ -76,8 +72,7 @@ class Candidacy:
         if was_signalled and isinstance(error, CancelledError):
             return
         if self._last and not was_signalled:
-            text = "".join(traceback.format_exception_only(type(error), error)).strip()[:_DETAIL_LENGTH_MAX]
-            self._last.lease.ending = Ending("failed", text.encode(errors="replace").decode())
+            self._last.lease.ending = Ending.of_failure(error)
         self._has_failed = True
         log.exception("The work of the leader of %s has failed, and starts again with the next leadership.", self.name)
 

@@ -59,6 +59,8 @@ class Position:
         self.releasing: asyncio.Task[None] | None = None
         #: The delay marker that this holder has written.
         self.marker: str | None = None
+        #: The key and value that describe its process. A candidate has a second key for that.
+        self.described = (acquire["key"], acquire["value"])
         #: The write of a candidate's description.
         self.description: asyncio.Task[Any] | None = None
         self.before_release: list[Awaitable[object]] = []
@@ -146,9 +148,10 @@ class Position:
             await step
         if self.description and ticket.stage == "holding":
             await within(_DESCRIPTION_SECONDS, self.description)
-        # A lost holder leaves its marker, so the lock delay applies, and the revocation gives the reason.
+        # A lost holder leaves its marker, so the lock delay applies. An abnormal ending leaves the key to the revocation.
         if self.marker and not self.loss:
-            deletion = context.store.commit([is_created_at(ticket.key, ticket.token)], remove(ticket.key), remove(self.marker))
+            keys = [self.marker] if self.lease.ending else [ticket.key, self.marker]
+            deletion = context.store.commit([is_created_at(ticket.key, ticket.token)], *map(remove, keys))
             is_in_time = await within(context.patience, spawn(deletion))
         elif not self.lease.ending and context.session.change().tickets.try_release(ticket):
             is_in_time = await self.changed.until(lambda: ticket.end, context.patience)

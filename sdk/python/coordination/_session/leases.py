@@ -1,4 +1,5 @@
 import math
+import traceback
 from collections.abc import Callable
 from typing import Literal, NamedTuple
 
@@ -9,6 +10,9 @@ _TRUSTED_SHARE = 0.9
 
 # More than any store writes. A restore skips a million revisions per second.
 _REVISIONS_PER_SECOND_MAX = 500_000
+
+# Members keep no more of an error.
+_DETAIL_LENGTH_MAX = 200
 
 
 def get_patience(ttl: float, attempt_timeout: float, late_links: int) -> float:
@@ -21,6 +25,11 @@ class Ending(NamedTuple):
 
     reason: Literal["failed", "crashed", "expired"]
     detail: str = ""
+
+    @staticmethod
+    def of_failure(error: Exception) -> "Ending":
+        text = "".join(traceback.format_exception_only(type(error), error)).strip()[:_DETAIL_LENGTH_MAX]
+        return Ending("failed", text.encode(errors="replace").decode())
 
 
 class Lease:

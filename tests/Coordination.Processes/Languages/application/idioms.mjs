@@ -17,6 +17,12 @@ const stopped = (lock) => lock.signal.aborted || once(lock.signal, "abort");
 const remove = ({ key }) =>
   fetch(`${endpoints.split(",")[0]}/v3/kv/deleterange`, { method: "POST", body: `{"key":"${Buffer.from(key).toString("base64")}"}` });
 
+async function readDescription(key) {
+  const body = JSON.stringify({ key: Buffer.from(key).toString("base64") });
+  const { kvs } = await (await fetch(`${endpoints.split(",")[0]}/v3/kv/range`, { method: "POST", body })).json();
+  return kvs && JSON.parse(Buffer.from(kvs[0].value, "base64"));
+}
+
 /** Asserts that a call keeps the lock until `finish` ends its work. */
 async function assertHeldUntil(call, finish) {
   const ended = call.catch(() => {});
@@ -378,6 +384,33 @@ await {
     };
     await rejects(client.withLock(name, block, { ttlMs: 5000, lockDelayMs: 1000 }), /\(expired: its lease was not renewed\)$/);
     deepEqual(await read(`locks/${name}`, 3), ["crashed", "released", "expired"]);
+
+    // A failure is a release, so no lock delay follows.
+    await rejects(client.withLock(name, () => Promise.reject(new Error("full")), { lockDelayMs: 600_000 }), /full/);
+    await client.withLock(name, () => {});
+    deepEqual((await read(`locks/${name}`, 5)).slice(3), ["failed Error: full", "released"]);
+  },
+
+  /** A waiter names the locks that it holds, so that the doctor finds deadlocks. Long names do not all fit. */
+  async nested() {
+    const readHolds = () => client.withLock(name, async (lock) => (await readDescription(lock.key)).holds);
+    const { promise: later } = await client.withLock(`${name}-outer`, async (outer) => {
+      deepEqual(await readHolds(), { [outer.key]: `${outer.fencingToken}` });
+      await client.withLock(name.padEnd(255, "€"), () => client.withLock(name.padEnd(254, "€"), () =>
+        client.withLock(`${name}-`.padEnd(255, "€"), async (last) => {
+          const keys = Object.keys(await readHolds());
+          ok(keys.length === 2 && keys[1] === last.key);
+        })));
+      return { promise: stopped(outer).then(() => other.withLock(`${name}-outer`, () => {})).then(readHolds) };
+    });
+    equal(await later, undefined);
+  },
+
+  /** The timeline takes a leader without this field for a candidate that may have died before its turn. */
+  async confirmed() {
+    const leadership = await client.campaign(name, "me");
+    while (!(await readDescription(leadership.key.replace(/\/\w+$/, ".holders$&")))?.acquired);
+    await leadership.release();
   },
   async cancellations() {
     const attempts = Array.from({ length: 200 }, (_, ms) => client.withLock(name, () => 1, { signal: AbortSignal.timeout(ms) }));

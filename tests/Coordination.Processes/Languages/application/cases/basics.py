@@ -58,6 +58,16 @@ def case_nested():
     assert read_holds() is None
 
 
+def case_confirmed():
+    """The timeline takes a leader without this field for a candidate that may have died before its turn."""
+    with client.campaign(name, "me") as leadership:
+        body = json.dumps({"key": base64.b64encode(".holders/".join(leadership.key.rsplit("/", 1)).encode()).decode()}).encode()
+        while True:
+            with urllib.request.urlopen(f"{endpoints.split(',')[0]}/v3/kv/range", body) as response:
+                if any(b'"acquired"' in base64.b64decode(one["value"]) for one in json.load(response).get("kvs", [])):
+                    return
+
+
 def case_balanced():
     with subprocess.Popen(["node", "balancer.mjs", endpoints.split(",")[0]], 0, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as balancer:
         with Client(balancer.stdout.readline().decode().strip(), ttl=9) as own:
@@ -77,6 +87,10 @@ def case_reasons():
     def fail():
         raise OSError("\udcff is full")
 
+    async def fail_async():
+        async with AsyncClient(endpoints) as own, own.lock(name):
+            raise KeyError(7)
+
     rounds = [fail, str]
     client.run_as_leader(name, lambda _: rounds.pop(0)())
     assert read(f"elections/{name}", 2) == ["failed OSError: ? is full", "released"]
@@ -92,6 +106,11 @@ def case_reasons():
         while not lock.is_lost:
             ctypes.PyDLL(None).usleep(int(lock.remaining * 1e6))
     assert read(f"locks/{name}", 3) == ["crashed", "released", "expired"]
+
+    # A failure is a release, so no lock delay follows.
+    raises(OSError, "is full", client.with_lock, name, lambda _: fail(), lock_delay=600)
+    raises(KeyError, "7", lambda: asyncio.run(fail_async()))
+    assert read(f"locks/{name}", 5)[3:] == ["failed OSError: ? is full", "failed KeyError: 7"]
 
 
 def case_leader():

@@ -1,0 +1,28 @@
+// A flow is the function of `withLock`, with everything that it calls or starts. A waiter publishes the locks of its flow, so that the
+// doctor can find deadlocks.
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Lock } from "./lock.js";
+
+const HOLDS_MAX = 8;
+const HOLDS_BYTES_MAX = 2048;
+
+const flow = new AsyncLocalStorage<Lock[]>();
+
+/** Runs the work of a lock in a flow that also has the caller's locks. */
+export function runInFlow<T>(lock: Lock, work: (lock: Lock) => T): T {
+  return flow.run([...findLocks().slice(1 - HOLDS_MAX), lock], work, lock);
+}
+
+/** Returns the keys and fencing tokens of the caller's locks, or nothing. With long names, only the innermost ones fit. */
+export function findHolds(): Record<string, string> | undefined {
+  const holds = findLocks().map((lock) => [lock.key, `${lock.fencingToken}`]);
+  while (holds.length > 0 && Buffer.byteLength(JSON.stringify(holds)) > HOLDS_BYTES_MAX) {
+    holds.shift();
+  }
+
+  return holds.length > 0 ? Object.fromEntries(holds) : undefined;
+}
+
+function findLocks(): Lock[] {
+  return flow.getStore()?.filter((lock) => lock.remainingMs > 0) ?? [];
+}
