@@ -44,7 +44,10 @@ internal sealed class GuardedProgram : IAsyncDisposable
         var children = new ChildProcesses();
         Tree = new ProcessTree();
         _channel = new GuardChannel(ends[0]);
-        string[] arguments = [.. ChildProcesses.Self, LockGuardProcess.Argument, $"{ends[1]}", path, .. command];
+
+        // The deadline is at 94% of the TTL, so the kernel's kill follows at 97%.
+        var reaction = (timeToLive * 0.03).Ticks * TimeSpan.NanosecondsPerTick;
+        string[] arguments = [.. ChildProcesses.Self, LockGuardProcess.Argument, $"{ends[1]}", $"{reaction}", path, .. command];
         var environment = EnvironmentVariables.Read().Where(variable => !variables.ContainsKey(variable.Key)).Concat(variables);
         _guard = children.Start(arguments[0], arguments, environment.ToDictionary(), group: null, blocked: []);
         _ = close(ends[1]);

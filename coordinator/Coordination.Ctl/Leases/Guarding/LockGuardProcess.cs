@@ -13,14 +13,13 @@ namespace Coordination.Ctl.Leases.Guarding;
 /// The parent of the program of <c>coordctl lock</c>. It adopts all orphans, so it can kill every descendant when coordctl ends or misses a
 /// deadline. If the guard itself is killed, or is frozen until the deadline, the kernel kills the <see cref="TiedProcesses"/>.
 /// </summary>
+/// <param name="channel">The connection to coordctl.</param>
+/// <param name="reactionNanoseconds">The time after a deadline in which the guard must react, before the kernel kills it.</param>
 [SupportedOSPlatform("linux")]
-internal sealed class LockGuardProcess(GuardChannel channel)
+internal sealed class LockGuardProcess(GuardChannel channel, long reactionNanoseconds)
 {
-    /// <summary>Makes coordctl this guard. Then follow its channel, the file of the program, and the whole command.</summary>
+    /// <summary>Makes coordctl this guard. Then follow its channel, its reaction time, the program's file, and the command.</summary>
     public const string Argument = "__lock-guard";
-
-    /// <summary>The time after a deadline in which the guard must react, before the kernel kills it.</summary>
-    private const long ReactionNanoseconds = 25_000_000;
 
     /// <summary>Signals that a service manager or the program can send to all processes. The guard must outlive them.</summary>
     private static readonly int[] Ignored = [SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU];
@@ -31,8 +30,8 @@ internal sealed class LockGuardProcess(GuardChannel channel)
 
     public static async Task<int> RunAsync(string[] arguments)
     {
-        if (arguments is not [_, var number, var path, _, ..] || !int.TryParse(number, CultureInfo.InvariantCulture, out var file)
-            || fcntl(file, F_SETFD, FD_CLOEXEC) != 0)
+        if (arguments is not [_, var number, var time, var path, _, ..] || !int.TryParse(number, CultureInfo.InvariantCulture, out var file)
+            || !long.TryParse(time, CultureInfo.InvariantCulture, out var reaction) || fcntl(file, F_SETFD, FD_CLOEXEC) != 0)
         {
             await Console.Error.WriteLineAsync($"Error: only 'coordctl lock' can use {Argument}");
             return ExitCode.BadArguments;
@@ -41,7 +40,7 @@ internal sealed class LockGuardProcess(GuardChannel channel)
         // With another name, it outlasts "killall coordctl".
         _ = prctl(PR_SET_NAME, Marshal.StringToCoTaskMemUTF8("lock-guard"), 0, 0, 0);
         using var channel = new GuardChannel(file);
-        await new LockGuardProcess(channel).GuardAsync(path, arguments[3..]);
+        await new LockGuardProcess(channel, reaction).GuardAsync(path, arguments[4..]);
         return ExitCode.Success;
     }
 
@@ -58,7 +57,7 @@ internal sealed class LockGuardProcess(GuardChannel channel)
         var reporting = ReportExitAsync(program);
         while (deadline > 0)
         {
-            _timer.Set(deadline + ReactionNanoseconds);
+            _timer.Set(deadline + reactionNanoseconds);
             deadline = await TryReceiveAsync(deadline) ?? 0;
         }
 
@@ -103,13 +102,9 @@ internal sealed class LockGuardProcess(GuardChannel channel)
     private async Task<long?> TryReceiveAsync(long deadline)
     {
         var left = TimeSpan.FromTicks(Math.Max(0, deadline - BootClock.GetNanoseconds()) / TimeSpan.NanosecondsPerTick);
-        try
-        {
-            return await channel.ReceiveAsync().WaitAsync(Durations.TimerDue(left));
-        }
-        catch (TimeoutException)
-        {
-            return null;
-        }
+        var receiving = channel.ReceiveAsync();
+
+        // The first exception of a process takes many milliseconds, so this timeout has none.
+        return await Task.WhenAny(receiving, Task.Delay(Durations.TimerDue(left))) == receiving ? await receiving : null;
     }
 }
