@@ -30,6 +30,24 @@ public sealed class LeaderRunTests(SharedServer server) : IClassFixture<SharedSe
         await CtlProgram.RunUntil("failed: the program was killed", server.Url, "history", "elections/stubborn");
     }
 
+    [Fact]
+    public async Task A_standby_ends_with_its_terminal()
+    {
+        await using var client = new CoordinationClient(server.Url);
+        await using var leader = await new Election(client.Root, "elections/hangup").CampaignAsync("first", Token);
+        var command = $"exec {CtlProgram.Path} --endpoints={server.Url} run --leader hangup --ttl 10m -- true";
+        await using var terminal = new Backups.RunningProgram(
+            "env", ["--default-signal=HUP", "SHELL=/bin/sh", "script", "--quiet", "--command", command, "/dev/null"]);
+        await Eventually.Equal(2, CountCandidatesAsync);
+
+        terminal.Send(Signal.Killed);
+
+        await Eventually.Equal(1, CountCandidatesAsync);
+
+        async Task<int> CountCandidatesAsync() =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("elections/hangup/"), cancellationToken: Token)).KeyValues.Count;
+    }
+
     [Theory]
     [InlineData(Signal.Killed)]
     [InlineData(Signal.Stop)]

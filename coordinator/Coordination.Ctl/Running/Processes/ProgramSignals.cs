@@ -14,6 +14,7 @@ internal sealed class ProgramSignals : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _hurrying = new();
     private readonly PosixSignalRegistration[] _registrations;
+    private readonly bool _hadTerminal = ControllingTerminal.Exists();
     private volatile ChildProcess? _program;
     private volatile bool _isProgramStopping;
     private int _stopSignal;
@@ -54,7 +55,9 @@ internal sealed class ProgramSignals : IDisposable
 
     private void Receive(int number)
     {
-        var isStop = number is SIGINT or SIGTERM;
+        // A standby has no program that a hangup could end. Any other SIGHUP asks for a reload, and must not stop it.
+        var isHangup = number == SIGHUP && _program is not { Exit.IsCompleted: false } && _hadTerminal && !ControllingTerminal.Exists();
+        var isStop = isHangup || number is SIGINT or SIGTERM;
         if (isStop && Interlocked.CompareExchange(ref _stopSignal, number, 0) == 0)
         {
             _ = _stopping.CancelAsync();
