@@ -47,8 +47,17 @@ internal static class TimelineReport
             ? [$"The record begins at {TimeOf(last.RecordedSince).Text}."]
             : Array.Empty<string>(),
         .. last.MissingMembers.Select(static member => $"The records of {member} could not be read."),
+        .. FindUnknownZone() is { } zone ? [$"Times are in UTC, because TZ={zone} is unknown. Use a name such as Europe/Berlin."]
+            : Array.Empty<string>(),
         .. last.Next != 0 ? ["There are older entries. Use --limit, --until or --at."] : Array.Empty<string>(),
     ];
+
+    /// <summary>.NET silently uses UTC for a POSIX rule such as <c>CET-1CEST</c>, and for a zone that is not installed.</summary>
+    private static string? FindUnknownZone() => TimeZoneInfo.Local.Id == TimeZoneInfo.Utc.Id
+        && Environment.GetEnvironmentVariable("TZ") is { Length: > 0 } zone
+        && zone[0] is not (':' or '/') && zone is not ("UTC" or "UTC0" or "Etc/UTC")
+            ? zone
+            : null;
 
     private static Cell TimeOf(string time) => StoredTime.Find(time) is { } known
         ? new Cell(time, Shown: known.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture))

@@ -29,6 +29,8 @@ public sealed class TimelineTests
         Assert.Equal(["released", "removed by another client", "expired: its lease was not renewed"], before.Select(static row => row[5]));
         Assert.Equal([before[2]], await ReadAsync(all, "a", "--at", before[2][1]));
         Assert.Equal(before, await ReadAsync(all, "locks/a/read"));
+        Assert.Contains("TZ=CET-1CEST is unknown", await ReadNotesAsync(all, "CET-1CEST"), StringComparison.Ordinal);
+        Assert.DoesNotContain("TZ=", await ReadNotesAsync(all, "UTC"), StringComparison.Ordinal);
         Assert.Equal("released", (await ReadAsync(all, "locks/slash//")).Single()[5]);
         Assert.Equal("full", (await ReadAsync(all, "shop/run")).Single()[2]);
         Assert.Equal("earlier", (await ReadAsync(all, "shop/run/")).Single()[2]);
@@ -77,6 +79,10 @@ public sealed class TimelineTests
         await service.StartAsync(Cancelled);
         await service.ExecuteTask!;
     }
+
+    private static async Task<string> ReadNotesAsync(string endpoints, string zone) => (await ProgramRun.Expect(
+        "env", [$"TZ={zone}", CtlProgram.Path, $"--endpoints={endpoints}", .. CtlProgram.Patience, "history", "locks/a"],
+        TimeSpan.FromMinutes(1), Cancelled)).Errors;
 
     private static async Task<string[][]> ReadAsync(string endpoints, params string[] arguments) =>
         [.. (await CtlProgram.Run(endpoints, ["history", .. arguments])).TrimEnd().Split('\n').Select(static line => line.Split('\t'))];
