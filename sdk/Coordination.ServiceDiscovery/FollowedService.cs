@@ -181,7 +181,7 @@ internal sealed class FollowedService : IDisposable
     private void Set(IReadOnlyList<ServiceInstance> all)
     {
         var split = _copy.Current.Splits.Find(Name);
-        Observed.Guard.Update(Name, all, areClaims: false);
+        Observed.Guard.Update(Name, all, areNew: false);
         if (all.Count > 0 || !IsDomain || _saved?.Find(Name) is not null)
         {
             _saved?.Set(Name, all, split);

@@ -28,33 +28,74 @@ public sealed class SuspectAddressTests(TestStore store) : IClassFixture<TestSto
     [InlineData(0, 2, "q", false)]
     public void Only_another_process_makes_a_leased_registration_suspect(long lease, long otherLease, string? process, bool isSuspect)
     {
-        _suspects.Update("web", [Web with { Lease = new LeaseId(lease) }], areClaims: true, TimeSpan.Zero);
-        _suspects.Update("admin", [Web with { Lease = new LeaseId(otherLease), Process = process }], areClaims: true, TimeSpan.Zero);
+        _suspects.Update("web", [Web with { Lease = new LeaseId(lease) }], areNew: true, TimeSpan.Zero);
+        _suspects.Update("admin", [Web with { Lease = new LeaseId(otherLease), Process = process }], areNew: true, TimeSpan.Zero);
 
         Assert.Equal(isSuspect, _suspects.Find("web", Main) is not null);
         Assert.Null(_suspects.Find("admin", Main));
+    }
+
+    [Theory]
+    [InlineData(2, "q", true)]
+    [InlineData(2, "p", false)]
+    [InlineData(1, null, false)]
+    [InlineData(0, null, false)]
+    public void At_the_first_read_all_rivals_with_leases_are_suspect_until_they_renew(long lease, string? process, bool areSuspect)
+    {
+        var other = Web with { Lease = new LeaseId(lease), Process = process };
+        _suspects.Update("first", [other], areNew: false, TimeSpan.Zero);
+        _suspects.Update("web", [Web], areNew: false, TimeSpan.Zero);
+        Assert.Equal((areSuspect, areSuspect), (_suspects.Find("web", Main) is not null, _suspects.Find("first", Main) is not null));
+
+        _suspects.Confirm(other.Lease, TimeSpan.Zero, TimeSpan.Zero);
+
+        Assert.Equal((areSuspect, false), (_suspects.Find("web", Main) is not null, _suspects.Find("first", Main) is not null));
+    }
+
+    [Theory]
+    [InlineData("refusal", false)]
+    [InlineData("claim", false)]
+    [InlineData("refusal claim", true)]
+    [InlineData("claim refusal", true)]
+    [InlineData("claim renewal refusal", false)]
+    [InlineData("refusal claim removal", false)]
+    public void Only_a_refusal_together_with_a_claim_outlasts_the_time_limit(string events, bool staysSuspect)
+    {
+        _suspects.Update("web", [Web], areNew: true, TimeSpan.Zero);
+        Dictionary<string, Action> actions = new()
+        {
+            ["refusal"] = () => _suspects.Suspect("web", Main, SuspicionCause.Refused, TimeSpan.Zero),
+            ["claim"] = () => _suspects.Claim(Web with { Service = "admin", Lease = new LeaseId(2), Process = "q" }, TimeSpan.Zero),
+            ["renewal"] = () => _suspects.Confirm(Web.Lease, TimeSpan.Zero, TimeSpan.Zero),
+            ["removal"] = () => _suspects.Update("web", [], areNew: true, TimeSpan.Zero),
+        };
+        Array.ForEach(events.Split(' '), name => actions[name]());
+
+        _suspects.Expire(SuspectAddresses.SuspicionMax);
+
+        Assert.Equal(staysSuspect, !_suspects.IsEmpty);
     }
 
     [Fact]
     public void An_edit_an_earlier_renewal_or_a_removal_proves_nothing_but_a_new_registration_does()
     {
         var now = TimeSpan.FromSeconds(10);
-        _suspects.Update("web", [Web], areClaims: true, TimeSpan.Zero);
+        _suspects.Update("web", [Web], areNew: true, TimeSpan.Zero);
         _suspects.Suspect("web", Main, SuspicionCause.Refused, now);
 
-        _suspects.Update("web", [Web with { Weight = 1, Revision = 9 }], areClaims: true, now);
+        _suspects.Update("web", [Web with { Weight = 1, Revision = 9 }], areNew: true, now);
         _suspects.Confirm(Web.Lease, now / 2, now);
-        _suspects.Update("web", [], areClaims: true, now);
+        _suspects.Update("web", [], areNew: true, now);
         Assert.NotNull(_suspects.Find("web", Main));
 
-        _suspects.Update("web", [Web with { Lease = new LeaseId(2) }], areClaims: true, now);
+        _suspects.Update("web", [Web with { Lease = new LeaseId(2) }], areNew: true, now);
         Assert.True(_suspects.IsEmpty);
     }
 
     [Fact]
     public void A_closed_named_port_does_not_block_the_main_one()
     {
-        _suspects.Update("web", [Web with { Ports = new Dictionary<string, int> { ["grpc"] = 81 } }], areClaims: true, TimeSpan.Zero);
+        _suspects.Update("web", [Web with { Ports = new Dictionary<string, int> { ["grpc"] = 81 } }], areNew: true, TimeSpan.Zero);
         _suspects.Suspect("web", Main with { Port = 81 }, SuspicionCause.Refused, TimeSpan.Zero);
 
         Assert.False(_suspects.IsEmpty);
@@ -66,7 +107,7 @@ public sealed class SuspectAddressTests(TestStore store) : IClassFixture<TestSto
     {
         var (address, remaining) = (new HostPort("127.0.0.1", ReservedPorts.Next()), 10L);
         var guard = new AddressGuard((_, _) => Task.FromResult((remaining, 15L, 1UL)), new FakeTimeProvider());
-        guard.Update("web", [Web with { Address = address.Host, Port = address.Port }], areClaims: false);
+        guard.Update("web", [Web with { Address = address.Host, Port = address.Port }], areNew: false);
         guard.Suspect("web", address, SuspicionCause.Refused);
         Assert.NotNull(await guard.CheckAsync("web", address, Token));
 
@@ -87,7 +128,7 @@ public sealed class SuspectAddressTests(TestStore store) : IClassFixture<TestSto
     public async Task A_request_that_is_cancelled_while_it_waits_blames_the_claim_and_not_the_instance()
     {
         var guard = new AddressGuard(store.Client.Root.Leases.ReadRemainingAsync, new FakeTimeProvider());
-        guard.Update("web", [Web], areClaims: false);
+        guard.Update("web", [Web], areNew: false);
         guard.Claim(Web with { Service = "admin", Lease = new LeaseId(2), Process = "q" });
         var context = new DefaultHttpContext();
 

@@ -41,8 +41,8 @@ internal sealed class AddressGuard(
     };
 
     /// <summary>Replaces the registrations of a service; see <see cref="SuspectAddresses.Update"/>.</summary>
-    public void Update(string service, IEnumerable<ServiceInstance> instances, bool areClaims) =>
-        Change(now => _suspects.Update(service, instances, areClaims, now));
+    public void Update(string service, IEnumerable<ServiceInstance> instances, bool areNew) =>
+        Change(now => _suspects.Update(service, instances, areNew, now));
 
     /// <summary>Records a new registration of a service that the caller does not use.</summary>
     public void Claim(ServiceInstance instance) => Change(now => _suspects.Claim(instance, now));

@@ -37,9 +37,9 @@ internal sealed class SuspectAddresses
     /// <summary>Replaces the registrations of a service.</summary>
     /// <param name="service">The service.</param>
     /// <param name="instances">All its instances.</param>
-    /// <param name="areClaims">False for the first read of a registry, whose registrations can have coexisted for a long time.</param>
+    /// <param name="areNew">False for a first read, which does not show who came last. Then all rivals with leases are suspect.</param>
     /// <param name="now">The time.</param>
-    public void Update(string service, IEnumerable<ServiceInstance> instances, bool areClaims, TimeSpan now)
+    public void Update(string service, IEnumerable<ServiceInstance> instances, bool areNew, TimeSpan now)
     {
         var current = instances.Where(static one => !one.IsUnconfirmed).SelectMany(HostPort.AllOf, static (one, address) => (one, address))
             .ToLookup(static pair => pair.address, static pair => pair.one);
@@ -62,7 +62,12 @@ internal sealed class SuspectAddresses
             {
                 Clear(tenant);
                 tenant.IgnoresClaimsUntil = TimeSpan.MinValue;
-                Claim(service, tenant.Address, areClaims ? added : [], now);
+                Claim(service, tenant.Address, areNew ? added : added.FindAll(HasLease), now);
+                if (!areNew)
+                {
+                    var others = _addresses[tenant.Address].Values.Where(other => other != tenant);
+                    Contest(tenant, [.. others.SelectMany(static other => other.Instances).Where(HasLease)], now);
+                }
             }
         }
     }
@@ -80,7 +85,7 @@ internal sealed class SuspectAddresses
     public void Suspect(string service, HostPort address, SuspicionCause cause, TimeSpan now)
     {
         // A registration without a lease could never prove that it is alive.
-        if (FindTenant(service, address) is { } tenant && Array.TrueForAll(tenant.Instances, static one => one.Lease != LeaseId.None))
+        if (FindTenant(service, address) is { } tenant && Array.TrueForAll(tenant.Instances, HasLease))
         {
             (tenant.Cause, tenant.Since) = (cause, now);
             _suspects.Add(tenant);
@@ -91,8 +96,10 @@ internal sealed class SuspectAddresses
     public void Confirm(LeaseId lease, TimeSpan after, TimeSpan now) => Acquit(
         tenant => tenant.Since <= after && Array.Exists(tenant.Instances, one => one.Lease == lease), now);
 
-    /// <summary>Ends the suspicions that have lasted for <see cref="SuspicionMax"/>.</summary>
-    public void Expire(TimeSpan now) => Acquit(tenant => now - tenant.Since >= SuspicionMax, now);
+    /// <summary>Ends suspicions after <see cref="SuspicionMax"/>. A failed connection together with a claim needs a proof.</summary>
+    public void Expire(TimeSpan now) => Acquit(tenant => now - tenant.Since >= SuspicionMax && !tenant.NeedsProof, now);
+
+    private static bool HasLease(ServiceInstance instance) => instance.Lease != LeaseId.None;
 
     private static bool IsSameProcess(ServiceInstance one, ServiceInstance other) =>
         one.Lease == other.Lease || (UniqueId.FindProcess(one) is { } process && process == UniqueId.FindProcess(other));
@@ -101,12 +108,26 @@ internal sealed class SuspectAddresses
     {
         foreach (var tenant in claims.Count > 0 && _addresses.TryGetValue(address, out var tenants) ? tenants.Values.AsEnumerable() : [])
         {
-            if (tenant != FindTenant(service, address) && tenant.Cause is null && now >= tenant.IgnoresClaimsUntil
-                && !claims.Exists(claim => Array.Exists(tenant.Instances, one => IsSameProcess(one, claim))))
+            if (tenant != FindTenant(service, address))
             {
-                Suspect(tenant.Service, tenant.Address, SuspicionCause.Claimed, now);
+                Contest(tenant, claims, now);
             }
         }
+    }
+
+    private void Contest(Tenant tenant, List<ServiceInstance> claims, TimeSpan now)
+    {
+        if (claims.Count == 0 || claims.Exists(claim => Array.Exists(tenant.Instances, one => IsSameProcess(one, claim))))
+        {
+            return;
+        }
+
+        if (tenant.Cause is null && now >= tenant.IgnoresClaimsUntil)
+        {
+            Suspect(tenant.Service, tenant.Address, SuspicionCause.Claimed, now);
+        }
+
+        tenant.HasRival = tenant.Cause is not null;
     }
 
     private void Acquit(Func<Tenant, bool> isOver, TimeSpan now)
@@ -125,7 +146,7 @@ internal sealed class SuspectAddresses
 
     private void Clear(Tenant tenant)
     {
-        tenant.Cause = null;
+        (tenant.Cause, tenant.HasRival) = (null, false);
         _suspects.Remove(tenant);
     }
 
@@ -156,6 +177,11 @@ internal sealed class SuspectAddresses
         public ServiceInstance[] Instances { get; set; } = [];
 
         public SuspicionCause? Cause { get; set; }
+
+        /// <summary>Gets or sets a value that indicates whether another process has claimed the address during the suspicion.</summary>
+        public bool HasRival { get; set; }
+
+        public bool NeedsProof => HasRival && Cause != SuspicionCause.Claimed && Instances.Length > 0;
 
         public TimeSpan Since { get; set; }
 

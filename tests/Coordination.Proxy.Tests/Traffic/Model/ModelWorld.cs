@@ -147,7 +147,7 @@ internal sealed class ModelWorld : TimeProvider
     {
         if (Caller.HasWholeRegistry || service == Web)
         {
-            _guard.Update(service, _registered.Select(static one => one.Instance).Where(one => one.Service == service), areClaims: true);
+            _guard.Update(service, _registered.Select(static one => one.Instance).Where(one => one.Service == service), areNew: true);
         }
 
         Caller.Update(Instances.ConvertAll(static one => one.Instance));
