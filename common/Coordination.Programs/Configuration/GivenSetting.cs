@@ -29,6 +29,15 @@ internal sealed record GivenSetting(SettingSource Source, string Label, string N
     /// </summary>
     public bool IsPlain { get; init; }
 
+    /// <summary>Replaces the passwords in a list of addresses, because errors end up in logs.</summary>
+    public static string HidePasswords(string text) => string.Join(',', text.Split(',').Select(static address =>
+    {
+        var user = address.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + "://".Length : 0;
+        return address.IndexOf(':', user) is >= 0 and var colon && address.LastIndexOf('@') is var end && end > colon
+            ? $"{address[..colon]}:***{address[end..]}"
+            : address;
+    }));
+
     /// <inheritdoc/>
-    public override string ToString() => Source == SettingSource.File ? $"{Label}: {Text}" : $"{Label}={Text}";
+    public override string ToString() => $"{Label}{(Source == SettingSource.File ? ": " : "=")}{HidePasswords(Text)}";
 }

@@ -86,7 +86,7 @@ internal static class ProxySetting
             {
                 if (parse(part) is not { } member)
                 {
-                    return $"{problem} ('{part}')";
+                    return $"{problem} ('{GivenSetting.HidePasswords(part)}')";
                 }
 
                 members.Add(member);
