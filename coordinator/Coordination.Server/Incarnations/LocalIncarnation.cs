@@ -1,8 +1,10 @@
+using Coordination.Api.Access;
 using Coordination.Replication;
 using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
 using Microsoft.Extensions.Logging;
+using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Incarnations;
 
@@ -140,6 +142,17 @@ internal sealed partial class LocalIncarnation(
         if (HasLeader && claim.Outranks(directory.Identity, members))
         {
             mark.SetBootstrapped();
+        }
+    }
+
+    /// <summary>Stops this member if a restored cluster has replaced one of its peers.</summary>
+    public void Receive(RestoreNotice notice, IEnumerable<ClusterMember> members)
+    {
+        // With the built-in CA, only members can call the peer port.
+        if (_home is { } home && home.Metadata.Current.Rows.ContainsKey(UserDirectory.AuthorityRow)
+            && notice.FindReplacedUrl(directory.Identity.Incarnation, members) is { } url)
+        {
+            mark.SetReplaced(notice.ClusterId, url);
         }
     }
 

@@ -39,7 +39,8 @@ internal sealed partial class FirstStart(
         }
 
         var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
-        foreach (var settings in IssuedSetting.GetRestoringWrites(folder.ReadRestoredSettings()).Chunk(SettingKeeper.WritesMax))
+        var restored = folder.ReadRestoredSettings();
+        foreach (var settings in IssuedSetting.GetRestoringWrites(restored.Settings).Chunk(SettingKeeper.WritesMax))
         {
             await WriteAsync(settings);
         }
@@ -59,6 +60,7 @@ internal sealed partial class FirstStart(
         [
             TrustRows.Write(known, certificate.Authority), .. tokens.Select(each => TrustRows.Write(each, expires)),
             TrustRows.WriteClusterUrl(certificate.ClusterUrl), .. EnableUsers(known, await passwords.HashAsync(password)),
+            .. TrustRows.WriteFormerPeers(restored.PeerUrls),
         ]);
         if (pod is not null)
         {

@@ -48,14 +48,14 @@ internal sealed class TrustFolder(string dataDirectory)
 
     public void WriteClusterUrl(string? url) => Write(ClusterUrlFile, $"{url}\n");
 
-    /// <summary>Returns the records of connection settings that a restore has left, by user.</summary>
+    /// <summary>Returns the connection settings and the peer URLs that a restore has left.</summary>
     /// <exception cref="NodeStartException">The file cannot be used.</exception>
-    public IReadOnlyDictionary<string, string> ReadRestoredSettings()
+    public ExportAuthorityResponse ReadRestoredSettings()
     {
         var file = Path.Combine(_path, TrustFiles.RestoredSettings);
         try
         {
-            return ExportAuthorityResponse.Parser.ParseFrom(File.Exists(file) ? File.ReadAllBytes(file) : []).Settings;
+            return ExportAuthorityResponse.Parser.ParseFrom(File.Exists(file) ? File.ReadAllBytes(file) : []);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

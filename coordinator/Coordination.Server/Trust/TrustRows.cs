@@ -18,6 +18,7 @@ internal static class TrustRows
     private const string TokensBegin = "trust/tokens/";
     private const string MembersBegin = "trust/members/";
     private const string ClusterUrlKey = "trust/url";
+    private const string FormerPeersKey = "trust/former-peers";
 
     public static Authority? FindAuthority(MetadataSnapshot known) =>
         known.Rows.TryGetValue(UserDirectory.AuthorityRow, out var row) ? Authority.Parse(row.Value.Span) : null;
@@ -36,6 +37,13 @@ internal static class TrustRows
     public static MetadataWrite WriteClusterUrl(string? url) => url is null
         ? new MetadataWrite(ClusterUrlKey, MetadataCondition.None, null)
         : new MetadataWrite(ClusterUrlKey, MetadataCondition.None, Encoding.UTF8.GetBytes(url));
+
+    /// <summary>Returns the peer URLs of the cluster from whose backup this one was restored.</summary>
+    public static string[] GetFormerPeers(MetadataSnapshot known) =>
+        known.Rows.TryGetValue(FormerPeersKey, out var row) ? Encoding.UTF8.GetString(row.Value.Span).Split('\n') : [];
+
+    public static MetadataWrite[] WriteFormerPeers(IReadOnlyCollection<string> urls) =>
+        urls.Count == 0 ? [] : [new(FormerPeersKey, MetadataCondition.None, Encoding.UTF8.GetBytes(string.Join('\n', urls)))];
 
     /// <summary>Returns the URLs for a token or a setting. The cluster's URL is first, because it outlasts the members.</summary>
     public static string[] GetClientUrls(MetadataSnapshot known, IEnumerable<ClusterMember> members) =>

@@ -100,6 +100,7 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
             Certificate = ByteString.CopyFrom(authority.Root),
             ClusterUrl = TrustRows.FindClusterUrl(known) ?? "",
             Settings = { settings.ToDictionary(static setting => setting.User, static setting => setting.Format()) },
+            PeerUrls = { members.Read(known).SelectMany(static member => member.PeerUrls) },
         };
     }
 

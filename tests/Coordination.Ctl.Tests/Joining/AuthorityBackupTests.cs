@@ -128,6 +128,24 @@ public sealed class AuthorityBackupTests : IAsyncDisposable
         Assert.Contains("no member in the original connection settings of: tickets. ", removal.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task An_old_member_stops_although_the_restored_member_at_its_peers_address_is_down()
+    {
+        await _site.StartAsync(3);
+        await _site.RunAsync("backup", "save", Place, Key);
+        var old = _site.Machines[1];
+        await Task.WhenAll(old.KillAsync(), _site.Machines[2].KillAsync(), First.LoseDataAsync());
+        Assert.Equal(0, (await RestoreAsync(First, Key)).ExitCode);
+        await First.StartAsync("--init");
+        await _site.Add().StartAsync(_site.Join);
+        await _site.Add().StartAsync(_site.Join);
+        await _site.WaitForVotersAsync(3);
+        await First.KillAsync();
+
+        await old.ExpectRefusalAsync("is from before a restore", _site.Join);
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task<RunningProgram> StartWorkerAsync(string every) => new(
