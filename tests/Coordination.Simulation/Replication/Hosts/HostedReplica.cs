@@ -190,6 +190,7 @@ internal sealed class HostedReplica : ILogClient, IStoreState
     {
         _storage.Dispose();
         _storage.Delete();
+        _machine.Directories.RequireSynced(after: $"it dropped partition {PartitionId}");
     }
 
     /// <summary>Called when another member forwards a command.</summary>

@@ -85,6 +85,15 @@ internal sealed class SimulatedDirectories(WorldServices world, Machine machine)
     /// <inheritdoc/>
     public void DeleteWithReaders(string directory) => Delete(directory);
 
+    /// <summary>Checks that a crash would revert nothing. Few seeds have a crash at the moment when that matters.</summary>
+    public void RequireSynced(string after)
+    {
+        if (_undo.Count > 0)
+        {
+            throw new ViolationException(Rules.Recovery, $"n{machine.Index} has not synced the folder of its stores after {after}.");
+        }
+    }
+
     /// <summary>Creates a directory for data that arrived over the network.</summary>
     public void Receive(string directory, StoreContent content) => Create(directory, content.Clone());
 
