@@ -14,16 +14,26 @@ internal sealed record UnstableElection(string Name, long Abnormal, long Failed,
 
     public static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
-    public Finding ToFinding() => (Failed >= AbnormalMin
-        ? Finding.Warning(
-            Problem.LeaderFails, Name,
-            $"The leader's work of {Name} failed {Failed} times in {Period.TotalMinutes} minutes. Last ending: {LastAbnormal}",
-            "Read the log of its process. 'coordctl history NAME' shows each leader and its error.")
-        : Finding.Warning(
-            Problem.LeaderChangesOften, Name,
-            $"{Name} lost its leader {Abnormal} times in {Period.TotalMinutes} minutes. Last ending: {LastAbnormal}",
-            "'coordctl history NAME' shows why. If leases expire, look for pauses of the process, or raise the TTL.")) with
+    private bool HasShardErrors => Name.EndsWith(ShardNames.Errors, StringComparison.Ordinal);
+
+    /// <summary>Returns a finding for each election. The shards of a service lose their owner together, so they share one.</summary>
+    public static IEnumerable<Finding> ToFindings(IEnumerable<UnstableElection> elections) =>
+        from election in elections
+        group election by election.HasShardErrors ? election.Name : ShardNames.FindService(election.Name) ?? election.Name into alike
+        select alike.MaxBy(static one => one.Abnormal)!.ToFinding(others: alike.Count() - 1) with { Page = "operations/timelines.md" };
+
+    private Finding ToFinding(int others)
     {
-        Page = "operations/timelines.md",
-    };
+        var shards = others > 0 ? $", and so did {others} more of the service's shards" : "";
+        var rest = $"in {Period.TotalMinutes} minutes{shards}. Last ending: {LastAbnormal}";
+        return Failed >= AbnormalMin
+            ? Finding.Warning(
+                Problem.LeaderFails, Name,
+                HasShardErrors ? $"The shards of {ShardNames.FindService(Name)} failed at least {Failed} times {rest}"
+                    : $"The leader's work of {Name} failed {Failed} times {rest}",
+                "Read the log of its process. 'coordctl history NAME' shows each leader and its error.")
+            : Finding.Warning(
+                Problem.LeaderChangesOften, Name, $"{Name} lost its leader {Abnormal} times {rest}",
+                "'coordctl history NAME' shows why. If leases expire, look for pauses of the process, or raise the TTL.");
+    }
 }

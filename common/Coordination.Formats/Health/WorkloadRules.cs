@@ -8,7 +8,7 @@ internal static class WorkloadRules
     public static IEnumerable<Finding> Run(WorkloadState state, DateTimeOffset now) =>
     [
         .. state.Services.Select(Find).OfType<Finding>(),
-        .. state.UnstableElections.Select(static election => election.ToFinding()),
+        .. UnstableElection.ToFindings(state.UnstableElections),
         .. state.LostServices.Select(static service => Finding.Critical(
             Problem.ServiceHasNoInstance, service, $"Service {service} is down: it has lost its last instance.",
             "Start an instance. If the service is no longer needed, run 'coordctl services --retire SERVICE'.")),

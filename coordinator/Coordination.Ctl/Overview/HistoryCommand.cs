@@ -51,6 +51,12 @@ internal static class HistoryCommand
         var changes = !isTimed && (isName != true || exists) ? await KeyChanges.ReadAsync(invocation.Connection, key) : null;
         var full = changes is [_, ..] || parsed[0].EndsWith('/') ? null : await FindFullNameAsync(invocation, name, isName == true);
 
+        if (isName == false && full is null && changes is not [_, ..] && await FindShardsAsync(invocation, name) is { } shards)
+        {
+            throw new CommandException(
+                ExitCode.Error, $"each shard of this service has its own timeline; ask for {shards}INDEX, or for {shards}errors");
+        }
+
         // The name of a lock can be mistyped, or belong to the timeline of another name.
         var isUnknownName = isName == false && !exists && HasPrefix(name);
         if (changes is [_, ..] || (changes is not null && full is null && !isUnknownName))
@@ -93,20 +99,27 @@ internal static class HistoryCommand
     }
 
     /// <summary>Returns null for etcd and earlier releases, and for an invalid name.</summary>
-    private static async Task<bool?> HasTimelineAsync(Invocation invocation, string name)
+    private static async Task<bool?> HasTimelineAsync(Invocation invocation, string name, bool isPrefix = false)
     {
         var request = new ListTimelinesRequest { Prefix = name, Limit = 1 };
         try
         {
             var found = await invocation.Connection.CallAsync(
                 (server, call) => new Timelines.TimelinesClient(server.Calls).ListTimelinesAsync(request, call));
-            return found.Names is [var first] && first.Name == name;
+            return found.Names is [var first] && (isPrefix || first.Name == name);
         }
         catch (RpcException refusal) when (
             refusal.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition or StatusCode.InvalidArgument)
         {
             return null;
         }
+    }
+
+    /// <summary>Returns the prefix of the timelines of a sharded service; null if there are none.</summary>
+    private static async Task<string?> FindShardsAsync(Invocation invocation, string name)
+    {
+        var prefix = $"{(HasPrefix(name) ? "" : "elections/")}{name}{ShardNames.Folder}";
+        return await HasTimelineAsync(invocation, prefix, isPrefix: true) == true ? prefix : null;
     }
 
     private static bool HasPrefix(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));

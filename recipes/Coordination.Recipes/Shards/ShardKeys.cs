@@ -10,7 +10,7 @@ internal sealed class ShardKeys(string election)
     /// <summary>No such key ends with a bare lease id, so tools do not list the replicas as a queue.</summary>
     private const string ReplicaPrefix = "replica-";
 
-    private const string Folder = "/.shards/";
+    private const string Folder = ShardNames.Folder;
 
     public Key Prefix { get; } = election + Folder;
 

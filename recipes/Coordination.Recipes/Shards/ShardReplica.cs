@@ -37,6 +37,8 @@ internal sealed class ShardReplica(ShardWorker worker, CoordinationNamespace sto
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested && !stopping.IsCancellationRequested)
         {
+            // The work stops before the lease ends, so the resignations would look like a deployment.
+            session.Reason = RevocationReason.Expired;
             ShardLog.Lost(worker.Logger, worker.Name, "its lease was revoked, or not renewed in time");
         }
         finally

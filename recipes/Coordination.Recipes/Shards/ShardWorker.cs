@@ -9,6 +9,7 @@ internal sealed class ShardWorker(
     private static readonly TimeSpan RefusedDelay = TimeSpan.FromSeconds(1);
 
     private readonly Value _proposal = UniqueId.Next();
+    private readonly ShardErrors _errors = new(store, ElectionName.OfService(name).Full + ShardNames.Errors, TimeProvider.System);
 
     /// <summary>The kind of the last failure of a campaign. All shards usually fail together, and it is logged once.</summary>
     private string? _logged;
@@ -58,6 +59,7 @@ internal sealed class ShardWorker(
             if (result.Failure is { } failure)
             {
                 ShardLog.Failed(logger, shard.Index, name, failure);
+                _ = result.IsInterrupted ? null : _errors.RecordAsync(shard.Index, failure);
             }
 
             await Task.Delay(result.Failure is null ? Timeout.InfiniteTimeSpan : settings.RetryDelay, cancellationToken)

@@ -30,7 +30,8 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     public bool IsUnconfirmed => _streamed?.End == LockOutcome.Unconfirmed;
 
     /// <summary>Gets a value that indicates whether the lease was not renewed in time, or the hold was not confirmed.</summary>
-    public bool HasExpired => session.Cause == LeaseLossCause.NotRenewedInTime || IsUnconfirmed;
+    public bool HasExpired =>
+        session.Cause == LeaseLossCause.NotRenewedInTime || IsUnconfirmed || session.Reason == RevocationReason.Expired;
 
     /// <summary>Adds a waiter whose lease has no other key; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
     /// <exception cref="UnavailableException">No server responded in time. The key may still be created.</exception>

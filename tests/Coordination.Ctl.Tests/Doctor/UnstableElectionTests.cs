@@ -15,4 +15,22 @@ public sealed class UnstableElectionTests
 
         Assert.Equal((false, problem, summary), (finding.IsCritical, $"{finding.Problem}", finding.Summary));
     }
+
+    [Fact]
+    public void A_sharded_service_has_one_warning_for_its_owners_and_one_for_its_work()
+    {
+        UnstableElection[] elections =
+        [
+            .. Enumerable.Range(0, 32).Select(static shard => new UnstableElection($"elections/a/.shards/{shard}", 3, 0, "crashed")),
+            new("elections/a/.shards/errors", 4, 4, "failed: shard 7: No."),
+        ];
+
+        Assert.Equal(
+            [
+                "elections/a/.shards/0 lost its leader 3 times in 10 minutes, and so did 31 more of the service's shards. "
+                + "Last ending: crashed",
+                "The shards of elections/a failed at least 4 times in 10 minutes. Last ending: failed: shard 7: No.",
+            ],
+            UnstableElection.ToFindings(elections).Select(static finding => finding.Summary));
+    }
 }

@@ -34,6 +34,8 @@ public sealed class TimelineTests
         Assert.Equal("released", (await ReadAsync(all, "locks/slash//")).Single()[5]);
         Assert.Equal("full", (await ReadAsync(all, "shop/run")).Single()[2]);
         Assert.Equal("earlier", (await ReadAsync(all, "shop/run/")).Single()[2]);
+        var sharded = await CtlProgram.Try(CtlProgram.Path, all, ["history", "outbox"]);
+        Assert.Contains("ask for elections/outbox/.shards/INDEX", sharded.Errors, StringComparison.Ordinal);
 
         var leader = (await ReadAsync(all, ".cluster")).Last(static row => row[5] == "still leads")[2];
         var killed = leader[^1] - '0';
@@ -64,7 +66,8 @@ public sealed class TimelineTests
             WaitOptions.Despite<LeaseNotFoundException>());
 
         var holder = (await client.Leases.GrantAsync(timeToLive, cancellationToken: Cancelled)).Id;
-        foreach (var (name, value) in new[] { ("locks/slash/", ""), ("shop/run", "earlier"), ("elections/shop/run", "full") })
+        foreach (var (name, value) in new[] { ("locks/slash/", ""), ("shop/run", "earlier"), ("elections/shop/run", "full") }
+            .Append(("elections/outbox/.shards/0", "owner")))
         {
             await client.KeyValues.PutAsync($"{name}/{holder}", value, new PutOptions { Lease = holder }, Cancelled);
         }
