@@ -1,6 +1,6 @@
 namespace Coordination.Formats;
 
-/// <summary>A mutex, semaphore or reader-writer lock that has waiters, and has been held for more than a moment.</summary>
+/// <summary>A mutex, semaphore or reader-writer lock that has waiters or a maximum hold time, and was not just acquired.</summary>
 /// <param name="Name">The full name.</param>
 /// <param name="Holders">The holders, the oldest first.</param>
 /// <param name="Waiters">The waiters, in their order.</param>
@@ -17,9 +17,9 @@ internal sealed record ContendedLock(string Name, IReadOnlyList<Waiter> Holders,
         from waiter in Waiter.Group(keys, hasProposals: false).SelectMany(static queue => queue)
         group waiter by NameOf(waiter.Queue) into all
         let queue = all.OrderBy(static waiter => waiter.Key.CreateRevision).ToList()
-        where queue.Count > 1 && queue[0].Description?.Acquired is not null
-        let holders = CountHolders(queue)
-        where holders < queue.Count
+        where queue[0].Description?.Acquired is not null
+        let holders = Math.Min(CountHolders(queue), queue.Count)
+        where holders < queue.Count || queue[0].Description!.MaxHoldSeconds > 0
         select new ContendedLock(all.Key, queue[..holders], queue[holders..]);
 
     /// <summary>Returns the process of a holder or waiter, for a sentence.</summary>

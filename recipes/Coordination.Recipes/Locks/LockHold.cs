@@ -56,6 +56,11 @@ internal sealed class LockHold
     public ValueTask ReleaseAsync()
     {
         Limit?.Stop();
+        if (Limit is { IsExceeded: true } && _entry.Session.Reason is null)
+        {
+            Explain(RevocationReason.Failed("it exceeded its maximum hold time"));
+        }
+
         _description.Dispose();
         Ownership.StopWatching();
         Telemetry.EndHold(_owner.Time.GetElapsedTime(_acquired), Ownership, Limit is { IsExceeded: true });

@@ -35,6 +35,22 @@ public sealed class HoldLimitTests(SharedServers servers)
     }
 
     [Fact]
+    public async Task The_timeline_names_the_limit()
+    {
+        var server = servers[ServerKind.Coordinator].Url;
+        await using var client = new CoordinationClient(server);
+        using var http = new HttpClient();
+        var handle = await client.Locks.AcquireAsync("overdue", Limited, Cancelled);
+        _time.Advance(Limit);
+
+        await handle.DisposeAsync();
+
+        await Eventually.Returns(
+            () => http.GetStringAsync(new Uri($"{server}/v1/timeline?name=locks/overdue"), Cancelled),
+            static page => page.Contains("failed: it exceeded its maximum hold time", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_wait_does_not_count()
     {
         await using var client = servers.Connect(ServerKind.Coordinator);

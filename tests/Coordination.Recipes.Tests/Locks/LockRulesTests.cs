@@ -62,7 +62,8 @@ public sealed class LockRulesTests
     [Theory]
     [InlineData(5, 34, 1, false)]
     [InlineData(5, 35, 1, true)]
-    [InlineData(5, 35, 0, false)]
+    [InlineData(5, 34, 0, false)]
+    [InlineData(5, 35, 0, true)]
     [InlineData(7_200, 3_600, 12, false)]
     [InlineData(-1, Months, 12, false)]
     [InlineData(1e300, Months, 12, false)]
@@ -72,7 +73,7 @@ public sealed class LockRulesTests
         Enumerable.Range(0, waiters).ToList().ForEach(_ => Wait("report", pid: 2, waited: held));
 
         Assert.Equal(isReported ? 1 : 0, Findings.Length);
-        Assert.All(Findings, static one => Assert.EndsWith("maximum hold time, and has 1 waiter.", one.Summary, StringComparison.Ordinal));
+        Assert.All(Findings, one => Assert.Contains($"maximum hold time, and has {waiters} waiter", one.Summary, StringComparison.Ordinal));
     }
 
     [Theory, InlineData(9, 0), InlineData(10, 1)]

@@ -54,6 +54,7 @@ export function superviseHold(lock: Lock, maxHoldMs: number | undefined): void {
   lock.checkLimit = () => {
     if (now() >= deadline && !lock.overdue && lock.remainingMs > 0) {
       lock.overdue = new LockLostError(`${lock.key} has exceeded its maxHoldMs of ${maxHoldMs}; it stays held until its work ends`);
+      lease.ending ??= { reason: "failed", detail: "it exceeded its maximum hold time" };
       lock.stop(lock.overdue);
       context.warn(lock.overdue.message);
     }

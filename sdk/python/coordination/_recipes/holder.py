@@ -16,6 +16,7 @@ from datetime import datetime, timezone
 from .._connection.http import segment
 from .._connection.store import fields_of, is_created_at, put
 from .._errors import log
+from .._session.leases import Ending
 from .._tasks import spawn
 from .context import Context
 from .position import Position
@@ -68,6 +69,7 @@ def supervise_hold(position: Position, max_hold: float | None) -> None:
         if position.has_ended():
             return
         position.overdue = f"{ticket.key} has exceeded its max_hold of {max_hold} s; it stays held until its work ends"
+        position.lease.ending = position.lease.ending or Ending("failed", "it exceeded its maximum hold time")
         log.warning("%s.", position.overdue)
         position.stop()
 

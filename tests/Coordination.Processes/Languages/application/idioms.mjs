@@ -387,8 +387,8 @@ await {
 
     // A failure is a release, so no lock delay follows.
     await rejects(client.withLock(name, () => Promise.reject(new Error("full")), { lockDelayMs: 600_000 }), /full/);
-    await client.withLock(name, () => {});
-    deepEqual((await read(`locks/${name}`, 5)).slice(3), ["failed Error: full", "released"]);
+    await rejects(client.withLock(name, stopped, { maxHoldMs: 50 }), LockLostError);
+    deepEqual((await read(`locks/${name}`, 5)).slice(3), ["failed Error: full", "failed it exceeded its maximum hold time"]);
   },
 
   /** A waiter names the locks that it holds, so that the doctor finds deadlocks. Long names do not all fit. */

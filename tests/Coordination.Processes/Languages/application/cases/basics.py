@@ -110,7 +110,8 @@ def case_reasons():
     # A failure is a release, so no lock delay follows.
     raises(OSError, "is full", client.with_lock, name, lambda _: fail(), lock_delay=600)
     raises(KeyError, "7", lambda: asyncio.run(fail_async()))
-    assert read(f"locks/{name}", 5)[3:] == ["failed OSError: ? is full", "failed KeyError: 7"]
+    raises(LockLostError, "max_hold", client.with_lock, name, lambda lock: lock.wait_lost(), max_hold=0.05)
+    assert read(f"locks/{name}", 6)[3:] == ["failed OSError: ? is full", "failed KeyError: 7", "failed it exceeded its maximum hold time"]
 
 
 def case_leader():
