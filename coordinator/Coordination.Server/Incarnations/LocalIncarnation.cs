@@ -150,7 +150,7 @@ internal sealed partial class LocalIncarnation(
     {
         // With the built-in CA, only members can call the peer port.
         if (_home is { } home && home.Metadata.Current.Rows.ContainsKey(UserDirectory.AuthorityRow)
-            && notice.FindReplacedUrl(directory.Identity.Incarnation, members) is { } url)
+            && notice.FindReplaced(directory.Identity.Incarnation, members) is { PeerUrls: [var url, ..] })
         {
             mark.SetReplaced(notice.ClusterId, url);
         }

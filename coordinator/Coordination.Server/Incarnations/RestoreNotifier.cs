@@ -26,10 +26,10 @@ internal sealed class RestoreNotifier(LocalMember member, PartitionReplica home)
         }
 
         var former = TrustRows.GetFormerPeers(home.Metadata.Current);
-        var replaced = former.Intersect(member.Members.All.SelectMany(static one => one.PeerUrls)).ToList();
-        var header = (RestoreNotice.Header, new RestoreNotice(cluster, term, replaced).ToString());
+        var replaced = former.Keys.Intersect(member.Members.All.SelectMany(static one => one.PeerUrls)).ToList();
+        var header = (RestoreNotice.Header, new RestoreNotice(cluster, term, replaced.ConvertAll(url => former[url])).ToString());
         return replaced.Count == 0
             ? Task.CompletedTask
-            : Task.WhenAll(former.Except(replaced).Select(url => _reader.ReadAsync(url, cancellationToken, header)));
+            : Task.WhenAll(former.Keys.Except(replaced).Select(url => _reader.ReadAsync(url, cancellationToken, header)));
     }
 }

@@ -60,7 +60,7 @@ internal sealed partial class FirstStart(
         [
             TrustRows.Write(known, certificate.Authority), .. tokens.Select(each => TrustRows.Write(each, expires)),
             TrustRows.WriteClusterUrl(certificate.ClusterUrl), .. EnableUsers(known, await passwords.HashAsync(password)),
-            .. TrustRows.WriteFormerPeers(restored.PeerUrls),
+            .. TrustRows.WriteFormerPeers(restored.Peers),
         ]);
         if (pod is not null)
         {

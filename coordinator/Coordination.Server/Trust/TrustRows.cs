@@ -3,8 +3,10 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Coordination.Api.Access;
+using Coordination.Protocol.V1;
 using Coordination.StateMachine.Metadata;
 using Coordination.Tokens;
+using Google.Protobuf;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Trust;
@@ -38,12 +40,13 @@ internal static class TrustRows
         ? new MetadataWrite(ClusterUrlKey, MetadataCondition.None, null)
         : new MetadataWrite(ClusterUrlKey, MetadataCondition.None, Encoding.UTF8.GetBytes(url));
 
-    /// <summary>Returns the peer URLs of the cluster from whose backup this one was restored.</summary>
-    public static string[] GetFormerPeers(MetadataSnapshot known) =>
-        known.Rows.TryGetValue(FormerPeersKey, out var row) ? Encoding.UTF8.GetString(row.Value.Span).Split('\n') : [];
+    /// <summary>Returns the members of the cluster from whose backup this one was restored: their ids by their peer URLs.</summary>
+    public static IReadOnlyDictionary<string, ulong> GetFormerPeers(MetadataSnapshot known) =>
+        ExportAuthorityResponse.Parser.ParseFrom(known.Rows.TryGetValue(FormerPeersKey, out var row) ? row.Value.Span : []).Peers;
 
-    public static MetadataWrite[] WriteFormerPeers(IReadOnlyCollection<string> urls) =>
-        urls.Count == 0 ? [] : [new(FormerPeersKey, MetadataCondition.None, Encoding.UTF8.GetBytes(string.Join('\n', urls)))];
+    public static MetadataWrite[] WriteFormerPeers(IDictionary<string, ulong> peers) => peers.Count == 0
+        ? []
+        : [new(FormerPeersKey, MetadataCondition.None, new ExportAuthorityResponse { Peers = { peers } }.ToByteArray())];
 
     /// <summary>Returns the URLs for a token or a setting. The cluster's URL is first, because it outlasts the members.</summary>
     public static string[] GetClientUrls(MetadataSnapshot known, IEnumerable<ClusterMember> members) =>

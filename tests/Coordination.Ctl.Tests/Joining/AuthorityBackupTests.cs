@@ -146,6 +146,24 @@ public sealed class AuthorityBackupTests : IAsyncDisposable
         await old.ExpectRefusalAsync("is from before a restore", _site.Join);
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Beside_the_running_original_a_copy_starts_only_with_a_new_CA()
+    {
+        await First.StartAsync("--init");
+        await _site.RunAsync("backup", "save", Place, Key);
+        var (twin, copy) = (_site.Add(), _site.Add());
+        await RestoreAsync(twin, Key);
+        await RestoreAsync(copy, Key, "--new-ca");
+
+        await twin.ExpectRefusalAsync($"The cluster of this backup still runs at {First.PeerUrl}", "--init");
+
+        await copy.StartAsync("--init");
+        await _site.RunAsync("put", "original", "works");
+        await First.KillAsync();
+        await twin.StartAsync("--init");
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task<RunningProgram> StartWorkerAsync(string every) => new(

@@ -5,20 +5,18 @@ namespace Coordination.Server.Tests.Restoring;
 
 public sealed class RestoreNoticeTests
 {
-    private const string Peer = "https://bücher.test:2380";
-
     [Theory]
-    [InlineData(100, Peer, true)]
-    [InlineData(100, "https://copy.test:2380", false)]
-    [InlineData(50, Peer, false)]
-    [InlineData(10, Peer, false)]
-    public void Only_a_later_incarnation_at_the_URL_of_a_peer_stops_a_member(ulong term, string url, bool stops)
+    [InlineData(100, 0xa, true)]
+    [InlineData(100, 0xb, false)]
+    [InlineData(50, 0xa, false)]
+    [InlineData(10, 0xa, false)]
+    public void Only_a_later_incarnation_that_replaces_a_current_member_stops_a_member(ulong term, ulong replaced, bool stops)
     {
-        var notice = RestoreNotice.Parse(new RestoreNotice(7, term, ["https://other.test:2380", url]).ToString());
+        var notice = RestoreNotice.Parse(new RestoreNotice(7, term, [0xc, replaced]).ToString());
 
-        var replaced = notice!.FindReplacedUrl(new Incarnation(3, Term: 50, Source: 1), [new(1, "a", [Peer], [])]);
+        var found = notice!.FindReplaced(new Incarnation(3, Term: 50, Source: 1), [new(0xa, "a", ["https://a.test:2380"], [])]);
 
-        Assert.Equal(stops ? Peer : null, replaced);
+        Assert.Equal(stops, found is not null);
     }
 
     [Fact]
