@@ -109,11 +109,6 @@ internal static class MemberEndpoints
             incarnation.Receive(claim, members.All.Select(static member => member.Id).ToHashSet());
         }
 
-        if (RestoreNotice.Parse(context.Request.Headers[RestoreNotice.Header].ToString()) is { } notice)
-        {
-            incarnation.Receive(notice, members.All);
-        }
-
         context.Response.ContentType = "application/json";
         context.Response.Headers[ClusterHeader] = DescribeCluster(members.ClusterId);
         await using var json = new Utf8JsonWriter(context.Response.BodyWriter);

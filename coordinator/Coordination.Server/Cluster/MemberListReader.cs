@@ -34,11 +34,10 @@ internal sealed class MemberListReader(OutgoingTls? tls)
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<MemberList> ReadAnyAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken, MemberClaim? claim = null)
     {
-        (string, string)? header = claim is null ? null : (MemberClaim.Header, claim.ToString());
         var response = new MemberList(0, [], "it has no peer URL");
         for (var i = 0; i < urls.Count && response is { Problem: not null, Report: null }; i++)
         {
-            response = await ReadAsync(urls[i], cancellationToken, header);
+            response = await ReadAsync(urls[i], cancellationToken, claim);
         }
 
         return response;
@@ -46,16 +45,16 @@ internal sealed class MemberListReader(OutgoingTls? tls)
 
     /// <summary>Asks one member. Every problem is part of the answer.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken, (string Name, string Value)? header = null)
+    public async Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken, MemberClaim? claim = null)
     {
         var timeout = _timeout;
         try
         {
             using var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = timeout };
             using var http = new HttpClient(handler) { Timeout = timeout };
-            if (header is var (name, value))
+            if (claim is not null)
             {
-                http.DefaultRequestHeaders.Add(name, value);
+                http.DefaultRequestHeaders.Add(MemberClaim.Header, claim.ToString());
             }
 
             var list = new Uri(UnixSocketUrl.Prepare(handler, new Uri(url), tls is null ? null : tls.SecureAsync), MemberEndpoints.Path);

@@ -141,7 +141,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             peers = new PeerDirectory(
                 network.Replicas.Network, store.Default, member.Members, member.Options.Locator?.Locations, member.Time,
                 member.Incarnation.Mark, member.Loggers.CreateLogger<PeerDirectory>());
-            watch = new IncarnationWatch(member, network.Replicas.Network, store.Default);
+            watch = new IncarnationWatch(member, network.Replicas.Network);
             options.ReplicaOpened?.Invoke(store.Default);
 
             // A single member waits only until it has applied its own log.

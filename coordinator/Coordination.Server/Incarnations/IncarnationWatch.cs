@@ -18,15 +18,12 @@ internal sealed class IncarnationWatch : IAsyncDisposable
     private readonly PeerNetwork _network;
     private readonly TaskCompletionSource<Exception> _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BackgroundTask _task;
-    private readonly BackgroundTask _notices;
 
-    public IncarnationWatch(LocalMember member, PeerNetwork network, PartitionReplica home)
+    public IncarnationWatch(LocalMember member, PeerNetwork network)
     {
         _member = member;
         _network = network;
-        var (notifier, logger) = (new RestoreNotifier(member, home), member.Loggers.CreateLogger<IncarnationWatch>());
-        _task = BackgroundTask.Start("checking incarnations", RunAsync, member.Time, logger);
-        _notices = BackgroundTask.Start("notifying former members", stopping => NotifyAsync(notifier, stopping), member.Time, logger);
+        _task = BackgroundTask.Start("checking incarnations", RunAsync, member.Time, member.Loggers.CreateLogger<IncarnationWatch>());
     }
 
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>
@@ -44,13 +41,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await Task.WhenAll(_task.DisposeAsync().AsTask(), _notices.DisposeAsync().AsTask());
-
-    private async Task NotifyAsync(RestoreNotifier notifier, CancellationToken stopping)
-    {
-        await Task.Delay(Interval, _member.Time, stopping);
-        await notifier.NotifyAsync(stopping);
-    }
+    public ValueTask DisposeAsync() => _task.DisposeAsync();
 
     private async Task RunAsync(CancellationToken stopping)
     {

@@ -1,10 +1,8 @@
-using Coordination.Api.Access;
 using Coordination.Replication;
 using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
 using Microsoft.Extensions.Logging;
-using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Incarnations;
 
@@ -142,17 +140,6 @@ internal sealed partial class LocalIncarnation(
         if (HasLeader && claim.Outranks(directory.Identity, members))
         {
             mark.SetBootstrapped();
-        }
-    }
-
-    /// <summary>Stops this member if a restored cluster has replaced one of its peers.</summary>
-    public void Receive(RestoreNotice notice, IEnumerable<ClusterMember> members)
-    {
-        // With the built-in CA, only members can call the peer port.
-        if (_home is { } home && home.Metadata.Current.Rows.ContainsKey(UserDirectory.AuthorityRow)
-            && notice.FindReplaced(directory.Identity.Incarnation, members) is { PeerUrls: [var url, ..] })
-        {
-            mark.SetReplaced(notice.ClusterId, url);
         }
     }
 

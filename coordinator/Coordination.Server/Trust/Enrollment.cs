@@ -42,6 +42,7 @@ internal static class Enrollment
                     await (pods?.WaitForEmptyVolumesAsync(cancellationToken) ?? CheckOldMembersStoppedAsync(options, cancellationToken));
                 }
 
+                await CheckTakeoverAsync(options, path, cancellationToken);
                 EnsureAuthority(folder, path, isRestored);
                 if (isRestored && trust.ClusterUrl is not null)
                 {
@@ -110,6 +111,23 @@ internal static class Enrollment
                 $"A member at {caller} is still running, and this restore would replace its cluster with the backup. If only this member "
                 + "has lost its data, start it with an empty directory, --join and a token from 'coordctl token create'. To restore the "
                 + "whole cluster, stop all old members first.");
+        }
+    }
+
+    /// <summary>A flag that was left in the settings would remove a running majority, and lose its latest writes.</summary>
+    private static async Task CheckTakeoverAsync(NodeOptions options, string path, CancellationToken cancellationToken)
+    {
+        if (!options.ForceNewCluster || IdentityFile.Find(RealFileSystem.Instance, path) is not { Incarnation.Removed: [_, ..] })
+        {
+            return;
+        }
+
+        await using var probe = new PeerProbe(options.ListenPeerUrls);
+        if (await FindCallerAsync(options, probe, cancellationToken) is { } caller)
+        {
+            throw new NodeStartException(
+                $"This cluster has already used --force-new-cluster, and a member at {caller} is running. Remove the flag, and "
+                + "--raise-revisions. If the cluster has lost its quorum again, stop all other members first.");
         }
     }
 

@@ -39,8 +39,7 @@ internal sealed partial class FirstStart(
         }
 
         var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
-        var restored = folder.ReadRestoredSettings();
-        foreach (var settings in IssuedSetting.GetRestoringWrites(restored.Settings).Chunk(SettingKeeper.WritesMax))
+        foreach (var settings in IssuedSetting.GetRestoringWrites(folder.ReadRestoredSettings().Settings).Chunk(SettingKeeper.WritesMax))
         {
             await WriteAsync(settings);
         }
@@ -60,7 +59,6 @@ internal sealed partial class FirstStart(
         [
             TrustRows.Write(known, certificate.Authority), .. tokens.Select(each => TrustRows.Write(each, expires)),
             TrustRows.WriteClusterUrl(certificate.ClusterUrl), .. EnableUsers(known, await passwords.HashAsync(password)),
-            .. TrustRows.WriteFormerPeers(restored.Peers),
         ]);
         if (pod is not null)
         {

@@ -48,7 +48,7 @@ internal sealed class TrustFolder(string dataDirectory)
 
     public void WriteClusterUrl(string? url) => Write(ClusterUrlFile, $"{url}\n");
 
-    /// <summary>Returns the connection settings and the peers that a restore has left.</summary>
+    /// <summary>Returns the connection settings and the members' URLs that a restore has left.</summary>
     /// <exception cref="NodeStartException">The file cannot be used.</exception>
     public ExportAuthorityResponse ReadRestoredSettings()
     {

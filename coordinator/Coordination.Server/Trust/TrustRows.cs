@@ -3,10 +3,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Coordination.Api.Access;
-using Coordination.Protocol.V1;
 using Coordination.StateMachine.Metadata;
 using Coordination.Tokens;
-using Google.Protobuf;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Trust;
@@ -20,7 +18,6 @@ internal static class TrustRows
     private const string TokensBegin = "trust/tokens/";
     private const string MembersBegin = "trust/members/";
     private const string ClusterUrlKey = "trust/url";
-    private const string FormerPeersKey = "trust/former-peers";
 
     public static Authority? FindAuthority(MetadataSnapshot known) =>
         known.Rows.TryGetValue(UserDirectory.AuthorityRow, out var row) ? Authority.Parse(row.Value.Span) : null;
@@ -39,14 +36,6 @@ internal static class TrustRows
     public static MetadataWrite WriteClusterUrl(string? url) => url is null
         ? new MetadataWrite(ClusterUrlKey, MetadataCondition.None, null)
         : new MetadataWrite(ClusterUrlKey, MetadataCondition.None, Encoding.UTF8.GetBytes(url));
-
-    /// <summary>Returns the members of the cluster from whose backup this one was restored: their ids by their peer URLs.</summary>
-    public static IReadOnlyDictionary<string, ulong> GetFormerPeers(MetadataSnapshot known) =>
-        ExportAuthorityResponse.Parser.ParseFrom(known.Rows.TryGetValue(FormerPeersKey, out var row) ? row.Value.Span : []).Peers;
-
-    public static MetadataWrite[] WriteFormerPeers(IDictionary<string, ulong> peers) => peers.Count == 0
-        ? []
-        : [new(FormerPeersKey, MetadataCondition.None, new ExportAuthorityResponse { Peers = { peers } }.ToByteArray())];
 
     /// <summary>Returns the URLs for a token or a setting. The cluster's URL is first, because it outlasts the members.</summary>
     public static string[] GetClientUrls(MetadataSnapshot known, IEnumerable<ClusterMember> members) =>

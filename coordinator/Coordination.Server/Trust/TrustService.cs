@@ -94,14 +94,13 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         caller.CheckBackup();
         var authority = RequireAuthority(known);
         var settings = IssuedSetting.GetAll(known, authority, members.Read(known), time.GetUtcNow());
-        var peers = members.Read(known).SelectMany(static member => member.PeerUrls, static (member, url) => (Url: url, member.Id));
         return new ExportAuthorityResponse
         {
             Authority = ByteString.CopyFrom(authority.Serialize()),
             Certificate = ByteString.CopyFrom(authority.Root),
             ClusterUrl = TrustRows.FindClusterUrl(known) ?? "",
             Settings = { settings.ToDictionary(static setting => setting.User, static setting => setting.Format()) },
-            Peers = { peers.DistinctBy(static peer => peer.Url).ToDictionary() },
+            MemberUrls = { members.Read(known).SelectMany(static member => member.ClientUrls.Concat(member.PeerUrls)) },
         };
     }
 

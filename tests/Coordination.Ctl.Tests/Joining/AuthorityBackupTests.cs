@@ -130,24 +130,6 @@ public sealed class AuthorityBackupTests : IAsyncDisposable
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task An_old_member_stops_although_the_restored_member_at_its_peers_address_is_down()
-    {
-        await _site.StartAsync(3);
-        await _site.RunAsync("backup", "save", Place, Key);
-        var old = _site.Machines[1];
-        await Task.WhenAll(old.KillAsync(), _site.Machines[2].KillAsync(), First.LoseDataAsync());
-        Assert.Equal(0, (await RestoreAsync(First, Key)).ExitCode);
-        await First.StartAsync("--init");
-        await _site.Add().StartAsync(_site.Join);
-        await _site.Add().StartAsync(_site.Join);
-        await _site.WaitForVotersAsync(3);
-        await First.KillAsync();
-
-        await old.ExpectRefusalAsync("is from before a restore", _site.Join);
-    }
-
-    [Fact]
-    [Trait("Tier", "Long")]
     public async Task Beside_the_running_original_a_copy_starts_only_with_a_new_CA()
     {
         await First.StartAsync("--init");
@@ -156,7 +138,7 @@ public sealed class AuthorityBackupTests : IAsyncDisposable
         await RestoreAsync(twin, Key);
         await RestoreAsync(copy, Key, "--new-ca");
 
-        await twin.ExpectRefusalAsync($"The cluster of this backup still runs at {First.PeerUrl}", "--init");
+        await twin.ExpectRefusalAsync($"The cluster of this backup still runs at {First.ClientUrl}", "--init");
 
         await copy.StartAsync("--init");
         await _site.RunAsync("put", "original", "works");

@@ -42,7 +42,7 @@ internal static class RestoredAuthority
         var folder = PrivateFile.CreateDirectory(Path.Combine(dataDirectory, TrustFiles.Folder)).FullName;
         WriteFile(Path.Combine(folder, TrustFiles.Authority), authority.Authority.Span);
         WriteFile(Path.Combine(folder, TrustFiles.ClusterUrl), Encoding.UTF8.GetBytes($"{authority.ClusterUrl}\n"));
-        var settings = new ExportAuthorityResponse { Settings = { authority.Settings }, Peers = { authority.Peers } };
+        var settings = new ExportAuthorityResponse { Settings = { authority.Settings }, MemberUrls = { authority.MemberUrls } };
         WriteFile(Path.Combine(folder, TrustFiles.RestoredSettings), settings.ToByteArray());
         RealFileSystem.Instance.SyncDirectory(folder);
     }
