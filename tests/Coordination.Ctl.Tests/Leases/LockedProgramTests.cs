@@ -341,6 +341,9 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
             + $"'{CtlProgram.Path} --endpoints={server.Url} watch --rev=$ETCD_LOCK_REV $ETCD_LOCK_KEY'");
 
         await run.Prints("\"holds\":{\"outer/");
+
+        // Disposal kills coordctl and its guard together, so the inner command could survive it.
+        await run.Stop();
     }
 
     [Fact]
