@@ -8,8 +8,8 @@ using Coordination.Server.Trust;
 namespace Coordination.Server.Incarnations;
 
 /// <summary>
-/// Keeps a restored member with the built-in CA from starting beside the cluster of its backup. Both would accept the same applications,
-/// so an election could have a leader in each.
+/// Refuses to start a restored member while the original cluster is running. The two clusters have the same CA and passwords, so
+/// applications could elect a leader in each.
 /// </summary>
 internal static class OriginalClusterCheck
 {
