@@ -64,7 +64,7 @@ public sealed class CoordinationClient : IAsyncDisposable
     internal string? Zone => _connections.Zone;
 
     /// <summary>Gets the id of the cluster that requests are restricted to; null if there is none.</summary>
-    internal string? PinnedCluster => _connections.Endpoints.Pin.Id;
+    internal string? PinnedCluster => _connections.Endpoints.Pin.Name;
 
     /// <summary>Gets the client for keys and values in the namespace of the options.</summary>
     public KeyValueClient KeyValues => _root.KeyValues;

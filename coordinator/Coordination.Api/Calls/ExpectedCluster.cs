@@ -1,4 +1,3 @@
-using System.Globalization;
 using Coordination.Client;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication.Directories;
@@ -7,10 +6,18 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Coordination.Api.Calls;
 
 /// <summary>Refuses requests for another cluster: the member's side of <see cref="ClusterGuard"/>. Thread-safe.</summary>
-internal sealed class ExpectedCluster(NodeIdentity identity, LeaderMonitor leaders, Incarnation? incarnation)
+internal sealed class ExpectedCluster
 {
-    private readonly string _id = identity.ClusterId.ToString("x", CultureInfo.InvariantCulture);
-    private readonly string? _restored = incarnation is { IsBootstrap: false } ? $"{incarnation.Term}" : null;
+    private readonly LeaderMonitor _leaders;
+    private readonly ClusterName _cluster;
+    private readonly string _name;
+
+    public ExpectedCluster(NodeIdentity identity, LeaderMonitor leaders, Incarnation? incarnation)
+    {
+        _leaders = leaders;
+        _cluster = new ClusterName($"{identity.ClusterId:x}", incarnation is { IsBootstrap: false } ? incarnation.Term : 0);
+        _name = _cluster.ToString();
+    }
 
     /// <summary>Names this cluster in the response if the request has the header. Returns whether to serve the request.</summary>
     public bool TryAdmit(IFeatureCollection features)
@@ -21,13 +28,8 @@ internal sealed class ExpectedCluster(NodeIdentity identity, LeaderMonitor leade
         }
 
         var response = features.GetRequiredFeature<IHttpResponseFeature>();
-        response.Headers[ClusterGuard.Header] = leaders.HasLeader ? _id : _id + ClusterGuard.NoLeader;
-        if (_restored is not null)
-        {
-            response.Headers[ClusterGuard.RestoredHeader] = _restored;
-        }
-
-        if (expected == _id || expected == ClusterGuard.Any)
+        response.Headers[ClusterGuard.Header] = _leaders.HasLeader ? _name : _name + ClusterGuard.NoLeader;
+        if (expected == _name || expected == ClusterGuard.Any || _cluster.Continues(ClusterName.Parse(expected.ToString())))
         {
             return true;
         }

@@ -29,7 +29,7 @@ internal sealed class ClusterSuccession
         lock (_lock)
         {
             var isOwn = _responses.Values.OrderByDescending(static one => one.HasLeader).ToLookup(one => one.Cluster == own);
-            if (_pin.Id is null && isOwn[true].FirstOrDefault() is { } first)
+            if (_pin.Name is null && isOwn[true].FirstOrDefault() is { } first)
             {
                 ObserveLocked(first with { HasLeader = true });
             }
@@ -38,12 +38,13 @@ internal sealed class ClusterSuccession
             _responses.Clear();
 
             // The pin accepts a successor that responds again after all other servers have.
-            return isOwn[false].Concat(isOwn[true]).Concat(isOwn[false]).FirstOrDefault(ObserveLocked)?.Cluster;
+            var ordered = isOwn[false].Concat(isOwn[true]).Concat(isOwn[false]);
+            return ordered.FirstOrDefault(one => ObserveLocked(one) && one.Cluster != own)?.Cluster;
         }
     }
 
     private bool ObserveLocked(Response response) =>
-        _pin.Observe(response.Server, $"{response.Cluster:x}", response.HasLeader, response.Restored);
+        _pin.Observe(response.Server, new ClusterName($"{response.Cluster:x}", response.Restored), response.HasLeader);
 
     private sealed record Response(Uri Server, ulong Cluster, bool HasLeader, ulong Restored);
 }

@@ -7,22 +7,22 @@ namespace Coordination.Client;
 internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onPinned)
 {
     /// <summary>Gets the value of <see cref="ClusterGuard.Header"/> for the next request.</summary>
-    public string Expected => pin.Id ?? ClusterGuard.Any;
+    public string Expected => pin.Name ?? ClusterGuard.Any;
 
     /// <summary>Records the result of a request. Returns the error if another cluster has responded.</summary>
     /// <param name="expected">The value in the request.</param>
     /// <param name="named">The value in the response; null if the request failed, or the server names no cluster.</param>
-    /// <param name="restored">The value of <see cref="ClusterGuard.RestoredHeader"/>, or null.</param>
-    public string? Observe(string expected, string? named, string? restored)
+    public string? Observe(string expected, string? named)
     {
-        var cluster = named?.Replace(ClusterGuard.NoLeader, "", StringComparison.Ordinal);
-        var hasLeader = cluster is not null && cluster == named;
-        if (pin.Observe(address, cluster, hasLeader, ulong.TryParse(restored, out var time) ? time : 0))
+        var name = named?.Replace(ClusterGuard.NoLeader, "", StringComparison.Ordinal);
+        var cluster = name is null ? default(ClusterName?) : ClusterName.Parse(name);
+        if (pin.Observe(address, cluster, hasLeader: name is not null && name == named))
         {
             onPinned?.Invoke(address);
         }
 
-        return cluster is null || (expected == ClusterGuard.Any ? pin.Id : expected) is not { } own || own == cluster
+        var own = expected == ClusterGuard.Any ? pin.Name : expected;
+        return cluster is not { } found || own is null || own == name || found.Continues(ClusterName.Parse(own))
             ? null
             : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
                 + "After a restore, stop all old members. After undoing one, restart this client.";

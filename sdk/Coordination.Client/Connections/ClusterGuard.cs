@@ -9,9 +9,6 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
     /// <summary>The header with the expected cluster in a request, and with the member's cluster in its response.</summary>
     public const string Header = "coordination-cluster";
 
-    /// <summary>The header of a response with the time of the cluster's last restore, in milliseconds since 1970.</summary>
-    public const string RestoredHeader = "coordination-restored";
-
     /// <summary>The value of a request that every cluster may serve.</summary>
     public const string Any = "any";
 
@@ -25,9 +22,6 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
             ? base.SendAsync(request, cancellationToken)
             : SendPinnedAsync(request, cancellationToken);
 
-    private static string? Find(HttpResponseMessage response, string name) =>
-        response.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
-
     private async Task<HttpResponseMessage> SendPinnedAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var expected = _check.Expected;
@@ -39,11 +33,12 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
         }
         catch
         {
-            _check.Observe(expected, named: null, restored: null);
+            _check.Observe(expected, named: null);
             throw;
         }
 
-        if (_check.Observe(expected, Find(response, Header), Find(response, RestoredHeader)) is not { } foreign)
+        var named = response.Headers.NonValidated.TryGetValues(Header, out var values) ? values.ToString() : null;
+        if (_check.Observe(expected, named) is not { } foreign)
         {
             return response;
         }

@@ -2,8 +2,9 @@ namespace Coordination.Client;
 
 /// <summary>
 /// Decides which cluster a client belongs to: the first one that responds with a leader. A restore or a wipe can change the cluster's id,
-/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any endpoint. The Node and Python clients
-/// have the same rule. It uses no clock or network. Thread-safe.
+/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any endpoint. It follows a later restore
+/// with the same id immediately. The old members then count as another cluster. The Node and Python clients have the same rule.
+/// It uses no clock or network. Thread-safe.
 /// </summary>
 /// <param name="endpointCount">The number of distinct endpoints.</param>
 internal sealed class ClusterPin(int endpointCount)
@@ -14,20 +15,20 @@ internal sealed class ClusterPin(int endpointCount)
     private readonly HashSet<Uri> _own = [];
 
     /// <summary>The possible successors that have responded with a leader since, by endpoint.</summary>
-    private readonly Dictionary<Uri, (string? Cluster, bool IsRestore)> _replaced = [];
+    private readonly Dictionary<Uri, (ClusterName? Cluster, bool IsRestore)> _replaced = [];
 
     /// <summary>The clusters that have run beside the client's cluster, at other endpoints.</summary>
-    private readonly HashSet<string?> _foreign = [];
+    private readonly HashSet<ClusterName?> _foreign = [];
 
     /// <summary>The cluster at each endpoint that was tried since the first replacement.</summary>
-    private readonly Dictionary<Uri, string?> _tried = [];
-    private volatile string? _id;
+    private readonly Dictionary<Uri, ClusterName?> _tried = [];
+    private volatile string? _name;
     private volatile bool _isOn = true;
     private int _endpointCount = endpointCount;
-    private ulong _restored;
+    private ClusterName? _cluster;
 
-    /// <summary>Gets the id of the client's cluster; null until it is known.</summary>
-    public string? Id => _id;
+    /// <summary>Gets the <see cref="ClusterName"/> of the client's cluster as text; null until it is known.</summary>
+    public string? Name => _name;
 
     /// <summary>Gets a value that indicates whether requests name the cluster. A client with one endpoint has no choice.</summary>
     public bool IsOn { get => _isOn; init => _isOn = value; }
@@ -42,16 +43,16 @@ internal sealed class ClusterPin(int endpointCount)
         }
     }
 
-    /// <summary>Records the result of a request, and returns whether <see cref="Id"/> has changed.</summary>
+    /// <summary>Records the result of a request, and returns whether <see cref="Name"/> has changed.</summary>
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="cluster">The cluster that responded; null if the request failed, or the server names no cluster.</param>
     /// <param name="hasLeader">Whether the member has a leader. One that is left over from before a restore has none.</param>
-    /// <param name="restored">The time of the cluster's last restore; 0 for none.</param>
-    public bool Observe(Uri endpoint, string? cluster, bool hasLeader, ulong restored = 0)
+    public bool Observe(Uri endpoint, ClusterName? cluster, bool hasLeader)
     {
         lock (_lock)
         {
-            if (cluster is not null && cluster == _id)
+            var isRestore = cluster?.Restored > _cluster?.Restored;
+            if (cluster is not null && cluster == _cluster)
             {
                 if (hasLeader && _replaced.Count > 0)
                 {
@@ -60,11 +61,10 @@ internal sealed class ClusterPin(int endpointCount)
                 }
 
                 _own.Add(endpoint);
-                _restored = Math.Max(_restored, restored);
             }
-            else if (hasLeader && (_own.Contains(endpoint) || (restored > _restored && !_foreign.Contains(cluster))))
+            else if (hasLeader && (_own.Contains(endpoint) || (isRestore && !_foreign.Contains(cluster))))
             {
-                _replaced[endpoint] = (cluster, restored > _restored);
+                _replaced[endpoint] = (cluster, isRestore);
             }
 
             if (_replaced.Count > 0)
@@ -72,12 +72,13 @@ internal sealed class ClusterPin(int endpointCount)
                 _tried[endpoint] = cluster;
             }
 
-            if (!hasLeader || (_id is not null && !IsSuccessorLocked(endpoint, cluster)))
+            var isChosen = _cluster is not { } own || (isRestore && cluster?.Id == own.Id) || IsSuccessorLocked(endpoint, cluster);
+            if (!hasLeader || !isChosen)
             {
                 return false;
             }
 
-            (_id, _restored) = (cluster, restored);
+            (_cluster, _name) = (cluster, cluster?.ToString());
             _own.Clear();
             _own.Add(endpoint);
             EndSearchLocked();
@@ -102,10 +103,10 @@ internal sealed class ClusterPin(int endpointCount)
     }
 
     /// <summary>The counts distinguish an election in the client's cluster from a minority that was not restored.</summary>
-    private bool IsSuccessorLocked(Uri endpoint, string? cluster) =>
-        _replaced.ContainsKey(endpoint) && _tried.Count >= _endpointCount && CountLocked(cluster) > CountLocked(_id);
+    private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster) =>
+        _replaced.ContainsKey(endpoint) && _tried.Count >= _endpointCount && CountLocked(cluster) > CountLocked(_cluster);
 
-    private int CountLocked(string? cluster) => _tried.Values.Count(found => found == cluster);
+    private int CountLocked(ClusterName? cluster) => _tried.Values.Count(found => found == cluster);
 
     private void EndSearchLocked()
     {

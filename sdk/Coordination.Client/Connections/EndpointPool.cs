@@ -183,7 +183,12 @@ internal sealed class EndpointPool : IDisposable
             }
 
             IReadOnlyList<Endpoint> all = [.. used.Select(static each => each.Endpoint)];
-            Pin.Observe(source, cluster, hasLeader: true);
+            if (!Pin.IsOn)
+            {
+                // No response has named the cluster. The next one adds the time of its restore.
+                Pin.Observe(source, new ClusterName(cluster), hasLeader: true);
+            }
+
             Pin.SetEndpointCount(used.Length);
             (_first, _used, _all) = (Math.Max(0, Array.IndexOf(used, _used[_first])), used, all);
         }

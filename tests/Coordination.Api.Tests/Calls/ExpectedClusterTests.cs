@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Coordination.Client;
 using Coordination.Processes;
@@ -41,7 +42,7 @@ public sealed class ExpectedClusterTests
     {
         await using var other = await StartAsync("other", LoopbackPorts.Find().ClientUrl);
         var (pin, options) = (new ClusterPin(endpointCount: 2), new CoordinationClientOptions());
-        pin.Observe(new Uri("http://own"), "1", hasLeader: true);
+        pin.Observe(new Uri("http://own"), new ClusterName("1"), hasLeader: true);
         using var endpoint = new Client.Endpoint(other.ClientUrl, options, pin);
         using var separate = endpoint.ConnectSeparately();
         using var stream = new Protocol.Etcd.Lease.LeaseClient(separate).LeaseKeepAlive(cancellationToken: Token);
@@ -53,13 +54,27 @@ public sealed class ExpectedClusterTests
             await Assert.ThrowsAsync<Grpc.Core.RpcException>(
                 () => endpoint.Leases.LeaseGrantAsync(new() { TTL = 600 }, cancellationToken: Token).ResponseAsync),
         ];
-        var upgrade = WebSocketUpgrade.Run(connection.GetStream(), other.ClientUrl.Authority, pin.Id);
+        var upgrade = WebSocketUpgrade.Run(connection.GetStream(), other.ClientUrl.Authority, pin.Name);
 
         Assert.True(upgrade is { IsAccepted: false, Cluster: not (null or "1") }, $"{upgrade}");
         Assert.All(refusals, static refusal => Assert.Equal(FailureKind.NotDone, CallFailure.KindOf(refusal)));
         Assert.Contains("this client uses cluster 1", CallFailure.ReasonOf(refusals[1]), StringComparison.Ordinal);
         var leases = await endpoint.Leases.LeaseLeasesAsync(new(), [new(ClusterGuard.Header, ClusterGuard.Any)], cancellationToken: Token);
         Assert.Empty(leases.Leases);
+    }
+
+    [Theory]
+    [InlineData("", HttpStatusCode.OK)]
+    [InlineData(";restored=5", HttpStatusCode.PreconditionFailed)]
+    [InlineData(";restored=yesterday", HttpStatusCode.PreconditionFailed)]
+    public async Task A_member_refuses_requests_for_a_later_restore_of_its_cluster(string restore, HttpStatusCode expected)
+    {
+        await using var node = await StartAsync("own", LoopbackPorts.Find().ClientUrl);
+        using var http = new HttpClient { DefaultRequestHeaders = { { ClusterGuard.Header, $"{node.ClusterId:x}{restore}" } } };
+
+        using var response = await http.GetAsync(new Uri(node.ClientUrl, "/health"), Token);
+
+        Assert.Equal(expected, response.StatusCode);
     }
 
     [Fact]
@@ -71,7 +86,7 @@ public sealed class ExpectedClusterTests
 
         await endpoint.IdentifyAsync();
 
-        Assert.Equal($"{(await node.PutAsync("a", await node.SignInAsync("ada"))).Header.ClusterId:x}", pin.Id);
+        Assert.Equal($"{(await node.PutAsync("a", await node.SignInAsync("ada"))).Header.ClusterId:x}", pin.Name);
     }
 
     private static Task<CoordinatorNode> StartAsync(string cluster, Uri url) => CoordinatorNode.StartEmbeddedAsync(

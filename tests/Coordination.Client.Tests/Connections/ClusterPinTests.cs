@@ -18,22 +18,27 @@ public sealed class ClusterPinTests
     [InlineData("a reused address during an election", "1X 1Y 2x 3- 1Y", "X")]
     [InlineData("a reused address after an outage", "1X 2- 3- 1Y", "X")]
     [InlineData("a reused address before an outage", "1X 1Y 2X 1Y 2- 3- 1Y", "X")]
-    [InlineData("a restore on a machine that was down at the start", "1X 2- 3X 1- 2Y5 3- 1- 2Y5", "Y")]
-    [InlineData("a second restore on another machine", "1X 1Y5 2- 3- 1Y5 1- 2Z6 3- 1- 2Z6", "Z")]
-    [InlineData("a restore whose old members stop late", "1X 2X 2Y5 1X 2Y5 1X 1- 2Y5 3- 1- 2Y5", "Y")]
-    [InlineData("another cluster that was restored earlier", "1X6 1- 2Y5 3- 1- 2Y5", "X")]
+    [InlineData("a restore on a machine that was down at the start", "1X 2- 3X 1- 2Y5 3- 1- 2Y5", "Y5")]
+    [InlineData("a second restore on another machine", "1X 1Y5 2- 3- 1Y5 1- 2Z6 3- 1- 2Z6", "Z6")]
+    [InlineData("a restore whose old members stop late", "1X 2X 2Y5 1X 2Y5 1X 1- 2Y5 3- 1- 2Y5", "Y5")]
+    [InlineData("another cluster that was restored earlier", "1X6 1- 2Y5 3- 1- 2Y5", "X6")]
     [InlineData("another restored cluster that ran beside it", "1X 2Y5 1X 1- 2Y5 3- 1- 2Y5", "X")]
+    [InlineData("a restore with the same id", "1X 2X 3X5", "X5")]
+    [InlineData("a restore with the same id that gets no leader", "1X 2x5 1X", "X")]
+    [InlineData("old members with the same id return", "1X 2X 3X 3X5 3- 1X 2X 3- 1X 2X", "X5")]
+    [InlineData("members of an earlier restore return", "1X5 2X5 3X6 3- 1X5 2X5 3- 1X5", "X6")]
+    [InlineData("a wipe with the same id after a restore", "1X5 2X5 1X 2X 3- 1X", "X")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)
     {
         var pin = new ClusterPin(endpointCount: 3);
 
         foreach (var step in steps.Split(' '))
         {
-            pin.Observe(
-                new Uri($"http://n{step[0]}"), step[1] == '-' ? null : step[1..2].ToUpperInvariant(), char.IsUpper(step[1]),
-                restored: step.Length > 2 ? (ulong)(step[2] - '0') : 0);
+            pin.Observe(new Uri($"http://n{step[0]}"), step[1] == '-' ? null : Read(step[1..]), char.IsUpper(step[1]));
         }
 
-        Assert.Equal((situation, expected), (situation, pin.Id));
+        Assert.Equal((situation, $"{Read(expected)}"), (situation, pin.Name));
+
+        static ClusterName Read(string text) => new(text[..1].ToUpperInvariant(), text.Length > 1 ? (ulong)(text[1] - '0') : 0);
     }
 }

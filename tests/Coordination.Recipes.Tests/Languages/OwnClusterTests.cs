@@ -37,9 +37,34 @@ public sealed class OwnClusterTests
             await other.Restart(0, Cancelled);
             await UntilServedAsync(workers);
         });
+    }
 
-        static Task UntilServedAsync(Worker[] workers) =>
-            Task.WhenAll(workers.Select(static worker => Eventually.Equal("", () => worker.RunAsync("leader", "a"))));
+    [Fact]
+    public async Task Clients_follow_a_restore_with_the_same_id_and_never_return_to_the_old_members()
+    {
+        await ClientPackages.PrepareAsync();
+        var isForced = "true";
+        await using var old = new ServerCluster(ServerCommand.Coordinator, 1);
+        await using var later = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--force-new-cluster={isForced}"] };
+        await old.StartAll(Cancelled);
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([old.Url, later.Url], Timeout: 3), async workers =>
+        {
+            await UntilServedAsync(workers);
+            await old.Kill(0, Cancelled);
+            Directory.CreateDirectory(later.DataDirectoryOf(0));
+            await ClientPackages.RunAsync("cp", "--archive", $"{old.DataDirectoryOf(0)}/.", later.DataDirectoryOf(0));
+            await later.StartAll(Cancelled);
+            await UntilServedAsync(workers);
+            await old.Restart(0, Cancelled);
+            await later.Kill(0, Cancelled);
+
+            var results = await Task.WhenAll(workers.Select(static worker => worker.RunAsync("leader", "a")));
+
+            Assert.Equal(["unavailable", "unavailable", "unavailable"], results);
+            isForced = "false";
+            await later.Restart(0, Cancelled);
+            await UntilServedAsync(workers);
+        });
     }
 
     [Theory]
@@ -60,4 +85,7 @@ public sealed class OwnClusterTests
 
         Assert.Contains("must begin with https://", failure.Message, StringComparison.Ordinal);
     }
+
+    private static Task UntilServedAsync(Worker[] workers) =>
+        Task.WhenAll(workers.Select(static worker => Eventually.Equal("", () => worker.RunAsync("leader", "a"))));
 }

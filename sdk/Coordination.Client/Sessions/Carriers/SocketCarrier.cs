@@ -101,7 +101,7 @@ internal sealed class SocketCarrier(
         }
 
         // A server that knows only HTTP/2 can end the connection at any step. A call of gRPC then succeeds, or reports the cause.
-        var foreign = _connection.IsAborted ? null : guard?.Observe(expected!, response.Cluster, response.Restored);
+        var foreign = _connection.IsAborted ? null : guard?.Observe(expected!, response.Cluster);
         refusal = foreign is not null ? new Status(StatusCode.Unavailable, foreign)
             : !isConnected ? new Status(StatusCode.Unavailable, CallFailure.ReasonOf(failure!))
             : !response.IsAccepted ? new Status(StatusCode.Unimplemented, "the server accepts no WebSocket")

@@ -4,8 +4,8 @@ using System.Text;
 
 namespace Coordination.Client;
 
-/// <summary>The response to a <see cref="WebSocketUpgrade"/>, with its headers about the cluster.</summary>
-internal readonly record struct UpgradeResponse(bool IsAccepted, string? Cluster, string? Restored);
+/// <summary>The response to a <see cref="WebSocketUpgrade"/>, with its header about the cluster.</summary>
+internal readonly record struct UpgradeResponse(bool IsAccepted, string? Cluster);
 
 /// <summary>The client's side of the opening handshake of a WebSocket (RFC 6455, section 4.1), with blocking calls.</summary>
 internal static class WebSocketUpgrade
@@ -31,7 +31,7 @@ internal static class WebSocketUpgrade
         var lines = ReadHead(connection);
         var isAccepted = lines[0].Split(' ') is [_, "101", ..]
             && Find("Sec-WebSocket-Accept") == Sign(key) && Find("Sec-WebSocket-Protocol") == Protocol;
-        return new UpgradeResponse(isAccepted, Find(ClusterGuard.Header), Find(ClusterGuard.RestoredHeader));
+        return new UpgradeResponse(isAccepted, Find(ClusterGuard.Header));
 
         string? Find(string name) =>
             Array.Find(lines, line => line.StartsWith($"{name}:", StringComparison.OrdinalIgnoreCase))?[(name.Length + 1)..].Trim();

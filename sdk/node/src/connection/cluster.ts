@@ -1,13 +1,21 @@
 /** The header with the expected cluster in a request, and with the member's cluster in its response. */
 export const CLUSTER_HEADER = "coordination-cluster";
 
-/** The header of a response with the time of the cluster's last restore. */
-export const RESTORED_HEADER = "coordination-restored";
+/** Returns the id in a cluster's name, and the time of its last restore or 0. */
+function parseName(name: string | undefined): { id: string; restored: number } {
+  const [id = "", restored] = name?.split(";restored=") ?? [];
+  return { id, restored: Number(restored) || 0 };
+}
+
+/** Returns whether a cluster is the expected one, or a later restore of it. */
+export function continues(cluster: string | undefined, expected: string): boolean {
+  const [found, wanted] = [parseName(cluster), parseName(expected)];
+  return found.id === wanted.id && found.restored >= wanted.restored;
+}
 
 /** Decides which cluster a client belongs to. ClusterPin.cs of the .NET client explains the rule. */
 export class ClusterPin {
-  id: string | undefined;
-  #restored = 0;
+  name: string | undefined;
   #endpointCount: number;
   readonly #own = new Set<string>();
   readonly #foreign = new Set<string | undefined>();
@@ -24,30 +32,31 @@ export class ClusterPin {
     this.#endSearch();
   }
 
-  /** Records the result of a request, and returns whether the id has changed. A failed request has no cluster. */
-  observe(endpoint: string, cluster: string | undefined, hasLeader: boolean, restored = 0): boolean {
-    if (cluster !== undefined && cluster === this.id) {
+  /** Records the result of a request, and returns whether the name has changed. A failed request has no cluster. */
+  observe(endpoint: string, cluster: string | undefined, hasLeader: boolean): boolean {
+    const own = this.name;
+    const isRestore = parseName(cluster).restored > parseName(own).restored;
+    if (cluster !== undefined && cluster === own) {
       if (hasLeader) {
         this.#rejectSuccessors();
         this.#endSearch();
       }
 
       this.#own.add(endpoint);
-      this.#restored = Math.max(this.#restored, restored);
-    } else if (hasLeader && (this.#own.has(endpoint) || (restored > this.#restored && !this.#foreign.has(cluster)))) {
-      this.#replaced.set(endpoint, { cluster, isRestore: restored > this.#restored });
+    } else if (hasLeader && (this.#own.has(endpoint) || (isRestore && !this.#foreign.has(cluster)))) {
+      this.#replaced.set(endpoint, { cluster, isRestore });
     }
 
     if (this.#replaced.size > 0) {
       this.#tried.set(endpoint, cluster);
     }
 
-    if (!hasLeader || (this.id !== undefined && !this.#isSuccessor(endpoint, cluster))) {
+    const isChosen = own === undefined || (isRestore && continues(cluster, own)) || this.#isSuccessor(endpoint, cluster);
+    if (!hasLeader || !isChosen) {
       return false;
     }
 
-    this.id = cluster;
-    this.#restored = restored;
+    this.name = cluster;
     this.#own.clear();
     this.#own.add(endpoint);
     this.#endSearch();
@@ -65,8 +74,8 @@ export class ClusterPin {
   }
 
   #isSuccessor(endpoint: string, cluster: string | undefined): boolean {
-    const count = (id: string | undefined) => [...this.#tried.values()].filter((found) => found === id).length;
-    return this.#replaced.has(endpoint) && this.#tried.size === this.#endpointCount && count(cluster) > count(this.id);
+    const count = (name: string | undefined) => [...this.#tried.values()].filter((found) => found === name).length;
+    return this.#replaced.has(endpoint) && this.#tried.size === this.#endpointCount && count(cluster) > count(this.name);
   }
 
   #endSearch(): void {

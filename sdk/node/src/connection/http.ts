@@ -109,7 +109,7 @@ export class Http {
 
   /** Sends a request once. */
   async exchange<T>(address: string, request: Request, signal?: AbortSignal): Promise<T> {
-    const [url, expected] = [new URL(address), this.endpoints.pin.id];
+    const [url, expected] = [new URL(address), this.endpoints.pin.name];
     const isSecure = url.protocol === "https:";
     const outgoing = (isSecure ? https : http).request(url, {
       method: request.method,
@@ -156,14 +156,14 @@ export class Http {
   createHeaders(): Record<string, string> {
     const credentials = this.endpoints.readCredentials();
     const basic = credentials && Buffer.from(`${credentials.user}:${credentials.password}`).toString("base64");
-    const cluster = this.endpoints.pin.id ?? "any";
+    const cluster = this.endpoints.pin.name ?? "any";
     return { "content-type": "application/json", [CLUSTER_HEADER]: cluster, ...(basic && { authorization: `Basic ${basic}` }) };
   }
 
   #checkCluster(address: string, expected: string | undefined, headers: http.IncomingHttpHeaders): void {
-    const known = this.endpoints.pin.id;
+    const known = this.endpoints.pin.name;
     const problem = this.endpoints.checkCluster(address, expected, headers);
-    if (this.endpoints.pin.id !== known) {
+    if (this.endpoints.pin.name !== known) {
       // Find the cluster's other endpoints while it is alive. This one may not return after a restore.
       this.endpoints.all.filter((other) => other !== address).forEach((other) => this.exchange(other, IDENTIFY).catch(ignore));
     }

@@ -8,7 +8,7 @@ import { type Carrier, type Response, UNAVAILABLE, UNIMPLEMENTED } from "./messa
 
 /** Carries a session on a WebSocket. */
 export function openSocket(endpoints: Endpoints, { address, token }: Link, receive: (response: Response) => void): Carrier {
-  const expected = endpoints.pin.id;
+  const expected = endpoints.pin.name;
   const fail = (message: string, code = UNAVAILABLE) => receive({ events: [], end: { code, message } });
   const socket = new WebSocket(`${address.replace(/^http/, "ws")}/v1/attach`, "coordination.v1", {
     ...endpoints.tls,

@@ -1,18 +1,26 @@
 # The header with the expected cluster in a request, and with the member's cluster in its response.
 CLUSTER_HEADER = "coordination-cluster"
 
-# The header of a response with the time of the cluster's last restore.
-RESTORED_HEADER = "coordination-restored"
+
+def _parse_name(name: str | None) -> tuple[str, int]:
+    """Returns the id in a cluster's name, and the time of its last restore or 0."""
+    cluster_id, _, restored = (name or "").partition(";restored=")
+    return cluster_id, int(restored) if restored.isdecimal() else 0
+
+
+def continues(cluster: str | None, expected: str) -> bool:
+    """Returns whether a cluster is the expected one, or a later restore of it."""
+    (found_id, found_time), (expected_id, expected_time) = _parse_name(cluster), _parse_name(expected)
+    return found_id == expected_id and found_time >= expected_time
 
 
 class ClusterPin:
     """Decides which cluster a client belongs to. ClusterPin.cs of the .NET client explains the rule."""
 
     def __init__(self, endpoint_count: int) -> None:
-        self.id: str | None = None
+        self.name: str | None = None
         self._endpoint_count = endpoint_count
         self._own: set[object] = set()
-        self._restored = 0
         self._foreign: set[str | None] = set()
         self._replaced: dict[object, tuple[str | None, bool]] = {}
         self._tried: dict[object, str | None] = {}
@@ -21,20 +29,22 @@ class ClusterPin:
         """Called when members were discovered, or have left."""
         self._endpoint_count, self._replaced, self._tried = count, {}, {}
 
-    def observe(self, endpoint: object, cluster: str | None, has_leader: bool, restored: int = 0) -> bool:
-        """Records the result of a request, and returns whether the id has changed. A failed request has no cluster."""
-        if cluster is not None and cluster == self.id:
+    def observe(self, endpoint: object, cluster: str | None, has_leader: bool) -> bool:
+        """Records the result of a request, and returns whether the name has changed. A failed request has no cluster."""
+        own = self.name
+        is_restore = _parse_name(cluster)[1] > _parse_name(own)[1]
+        if cluster is not None and cluster == own:
             if has_leader:
                 self._reject_successors()
             self._own.add(endpoint)
-            self._restored = max(self._restored, restored)
-        elif has_leader and (endpoint in self._own or (restored > self._restored and cluster not in self._foreign)):
-            self._replaced[endpoint] = (cluster, restored > self._restored)
+        elif has_leader and (endpoint in self._own or (is_restore and cluster not in self._foreign)):
+            self._replaced[endpoint] = (cluster, is_restore)
         if self._replaced:
             self._tried[endpoint] = cluster
-        if not has_leader or (self.id is not None and not self._is_successor(endpoint, cluster)):
+        is_chosen = own is None or (is_restore and continues(cluster, own)) or self._is_successor(endpoint, cluster)
+        if not has_leader or not is_chosen:
             return False
-        self.id, self._restored, self._own, self._replaced, self._tried = cluster, restored, {endpoint}, {}, {}
+        self.name, self._own, self._replaced, self._tried = cluster, {endpoint}, {}, {}
         return True
 
     def _reject_successors(self) -> None:
@@ -47,4 +57,4 @@ class ClusterPin:
 
     def _is_successor(self, endpoint: object, cluster: str | None) -> bool:
         found = list(self._tried.values())
-        return endpoint in self._replaced and len(found) == self._endpoint_count and found.count(cluster) > found.count(self.id)
+        return endpoint in self._replaced and len(found) == self._endpoint_count and found.count(cluster) > found.count(self.name)

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .cluster import CLUSTER_HEADER, RESTORED_HEADER, ClusterPin
+from .cluster import CLUSTER_HEADER, ClusterPin, continues
 
 
 class Endpoints:
@@ -59,9 +59,9 @@ class Endpoints:
         """Notes the cluster in a response. Returns the problem if it is not the one that the request expected."""
         named = headers.get(CLUSTER_HEADER)
         cluster = named.removesuffix(";no-leader") if named else None
-        self.pin.observe(address, cluster, cluster is not None and cluster == named, int(headers.get(RESTORED_HEADER, "0")))
-        own = expected or self.pin.id
-        if cluster and own and cluster != own:
+        self.pin.observe(address, cluster, cluster is not None and cluster == named)
+        own = expected or self.pin.name
+        if cluster and own and not continues(cluster, own):
             return f"it belongs to cluster {cluster}, but this client uses cluster {own}; list the endpoints of one cluster only"
         return None
 

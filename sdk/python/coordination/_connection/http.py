@@ -99,7 +99,7 @@ class Http:
     async def exchange(self, address: str, request: Request) -> Json:
         """Sends a request once."""
         self._pool = self._pool or self.create_pool()
-        expected, has_responded = self.endpoints.pin.id, False
+        expected, has_responded = self.endpoints.pin.name, False
         headers = {**({"Connection": "close"} if request is IDENTIFY else self._create_headers()), CLUSTER_HEADER: expected or "any"}
         body = json.dumps(request.body) if isinstance(request.body, dict) else request.body
         try:
@@ -130,9 +130,9 @@ class Http:
         return headers
 
     def _check_cluster(self, address: str, expected: str | None, response: aiohttp.ClientResponse) -> None:
-        known = self.endpoints.pin.id
+        known = self.endpoints.pin.name
         problem = self.endpoints.check_cluster(address, expected, response.headers)
-        if self.endpoints.pin.id != known:
+        if self.endpoints.pin.name != known:
             # Find the cluster's other endpoints while it is alive. This one may not return after a restore.
             for other in set(self.endpoints.all) - {address}:
                 spawn(self.exchange(other, IDENTIFY))

@@ -31,7 +31,7 @@ class WebSocket:
         self._task.cancel()
 
     async def _run(self) -> None:
-        expected = self._http.endpoints.pin.id
+        expected = self._http.endpoints.pin.name
         status = Status(UNAVAILABLE, "the connection was closed")
         try:
             # An idle connection of the calls could lead to the frozen member that this link replaces.
