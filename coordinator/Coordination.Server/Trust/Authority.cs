@@ -91,6 +91,17 @@ internal sealed record Authority(long Version, byte[] Key, byte[] Root, byte[]? 
     /// <summary>Returns the last step of a rotation: only the new root is trusted.</summary>
     public Authority EndRotation() => this with { Version = Version + 1, Previous = null };
 
+    /// <summary>Returns true if a root is neither this one nor an earlier one. Returns false once the first root is forgotten.</summary>
+    public bool IsForeign(byte[] root)
+    {
+        using var other = X509CertificateLoader.LoadCertificate(root);
+        return OldestGeneration == 0 && !Links.Append(Root).Any(bytes =>
+        {
+            using var own = X509CertificateLoader.LoadCertificate(bytes);
+            return own.Issuer == other.Subject;
+        });
+    }
+
     /// <summary>Returns a new key with a member's certificate and its chain, in PEM format.</summary>
     public string Issue(IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {

@@ -44,6 +44,7 @@ internal static class Enrollment
 
                 await CheckTakeoverAsync(options, path, cancellationToken);
                 EnsureAuthority(folder, path, isRestored);
+                new UnusedToken(loggers.CreateLogger<UnusedToken>()).WarnIfForeign(trust.Join, folder, path);
                 if (isRestored && trust.ClusterUrl is not null)
                 {
                     folder.WriteClusterUrl(trust.ClusterUrl);

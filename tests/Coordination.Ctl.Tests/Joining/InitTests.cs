@@ -39,6 +39,22 @@ public sealed class InitTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_member_with_data_warns_only_of_a_token_for_another_cluster()
+    {
+        const string Warning = "ignoring --join: its token has another CA";
+        await using var other = new Site();
+        await Task.WhenAll(First.StartAsync("--init"), other.First.StartAsync("--init"));
+        foreach (var join in (string[])[_site.Join, "--join=deleted-file", other.Join])
+        {
+            await First.KillAsync();
+
+            await First.StartAsync(join);
+
+            Assert.Equal(join == other.Join, First.Output.Contains(Warning, StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
     public async Task The_certificate_has_the_given_hosts_of_a_balancer()
     {
         await First.StartAsync("--init", "--certificate-hosts=Balancer.test, 10.0.0.9,[fd00::9],bücher.test");
