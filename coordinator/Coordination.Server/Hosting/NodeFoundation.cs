@@ -116,6 +116,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             var move = MemberMove.Create(member);
             await (move?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
             await OriginalClusterCheck.RunAsync(member, cancellationToken);
+            await TakeoverCheck.RunAsync(member, cancellationToken);
             member.Incarnation.Prepare(member.TakesOver);
             network = await ClusterNetwork.StartAsync(member);
             if (member.Incarnation.IsUndecided)

@@ -1,4 +1,3 @@
-using System.Net;
 using Coordination.Replication.Directories;
 using Coordination.Server.Identity;
 using Coordination.Server.Kubernetes;
@@ -16,9 +15,6 @@ namespace Coordination.Server.Trust;
 /// </remarks>
 internal static class Enrollment
 {
-    /// <summary>Members call a missing member at least once a second.</summary>
-    private static readonly TimeSpan ListenFor = TimeSpan.FromSeconds(3);
-
     /// <exception cref="NodeStartException">The member must not start; the message says why.</exception>
     public static async Task<NodeOptions> PrepareAsync(NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
@@ -42,7 +38,6 @@ internal static class Enrollment
                     await (pods?.WaitForEmptyVolumesAsync(cancellationToken) ?? CheckOldMembersStoppedAsync(options, cancellationToken));
                 }
 
-                await CheckTakeoverAsync(options, path, cancellationToken);
                 EnsureAuthority(folder, path, isRestored);
                 new UnusedToken(loggers.CreateLogger<UnusedToken>()).WarnIfForeign(trust.Join, folder, path);
                 if (isRestored && trust.ClusterUrl is not null)
@@ -106,37 +101,13 @@ internal static class Enrollment
     private static async Task CheckOldMembersStoppedAsync(NodeOptions options, CancellationToken cancellationToken)
     {
         await using var probe = new PeerProbe(options.ListenPeerUrls);
-        if (await FindCallerAsync(options, probe, cancellationToken) is { } caller)
+        if (await probe.FindCallerAsync(options.TimeProvider, cancellationToken) is { } caller)
         {
             throw new NodeStartException(
                 $"A member at {caller} is still running, and this restore would replace its cluster with the backup. If only this member "
                 + "has lost its data, start it with an empty directory, --join and a token from 'coordctl token create'. To restore the "
                 + "whole cluster, stop all old members first.");
         }
-    }
-
-    /// <summary>A flag that was left in the settings would remove a running majority, and lose its latest writes.</summary>
-    private static async Task CheckTakeoverAsync(NodeOptions options, string path, CancellationToken cancellationToken)
-    {
-        if (!options.ForceNewCluster || IdentityFile.Find(RealFileSystem.Instance, path) is not { Incarnation.Removed: [_, ..] })
-        {
-            return;
-        }
-
-        await using var probe = new PeerProbe(options.ListenPeerUrls);
-        if (await FindCallerAsync(options, probe, cancellationToken) is { } caller)
-        {
-            throw new NodeStartException(
-                $"This cluster has already used --force-new-cluster, and a member at {caller} is running. Remove the flag, and "
-                + "--raise-revisions. If the cluster has lost its quorum again, stop all other members first.");
-        }
-    }
-
-    private static async Task<IPAddress?> FindCallerAsync(NodeOptions options, PeerProbe probe, CancellationToken cancellationToken)
-    {
-        await Task.WhenAny(probe.Caller, Task.Delay(ListenFor, options.TimeProvider, cancellationToken));
-        cancellationToken.ThrowIfCancellationRequested();
-        return probe.Caller.IsCompleted ? await probe.Caller : null;
     }
 
     /// <summary>Checks --wal-dir before the join, because the join removes the previous member at this address.</summary>
@@ -168,7 +139,7 @@ internal static class Enrollment
                 + $"To create another cluster, add --data-dir={path}.");
         }
 
-        if (await FindCallerAsync(options, probe, cancellationToken) is { } caller)
+        if (await probe.FindCallerAsync(options.TimeProvider, cancellationToken) is { } caller)
         {
             throw new NodeStartException(
                 $"--init would create a second cluster: a member at {caller} calls this address, and {path} has no data. "

@@ -93,6 +93,30 @@ public sealed class ForceNewClusterTests
         Assert.StartsWith("--raise-revisions works only with --force-new-cluster", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_flag_that_was_left_in_the_settings_does_not_remove_running_members()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync(members: 1);
+        await cluster.StopAsync("n1");
+        await cluster.StartAloneAsync("n1");
+        await cluster.JoinAsync("n2", "n1");
+        await cluster.JoinAsync("n3", "n1");
+        await cluster.StopAsync("n1");
+        await cluster.UntilLeaderAsync();
+        await PutAsync(cluster, "n2", "acknowledged");
+
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAloneAsync("n1"));
+
+        Assert.Contains("has already used --force-new-cluster", refusal.Message, StringComparison.Ordinal);
+        await cluster.StartAsync("n1");
+        Assert.Equal(["acknowledged"], await ReadKeysAsync(cluster, "n1"));
+
+        // A second loss of the quorum still needs the flag.
+        await Task.WhenAll(cluster.Names.Select(cluster.StopAsync));
+        await cluster.StartAloneAsync("n1");
+        await PutAsync(cluster, "n1", "alone");
+    }
+
     private static async Task<long> PutAsync(EmbeddedCluster cluster, string asked, string key)
     {
         var request = new PutRequest { Key = ByteString.CopyFromUtf8(key) };
