@@ -12,13 +12,8 @@ namespace Coordination.Server.Trust;
 internal sealed class PeerProbe : IAsyncDisposable
 {
     private const int ProofBytes = 16;
+    private const byte TlsHandshake = 22;
     private static readonly TimeSpan ExchangeMax = TimeSpan.FromSeconds(5);
-
-    /// <summary>Members call a missing member at least once a second.</summary>
-    private static readonly TimeSpan ListenFor = TimeSpan.FromSeconds(3);
-
-    /// <summary>The first bytes of a member's connection: a TLS handshake, or the preface of HTTP/2. Health checks send neither.</summary>
-    private static readonly byte[] SecureStart = [22], PlainStart = [.. "PRI"u8];
 
     private readonly List<Socket> _listeners = [];
     private readonly CancellationTokenSource _stopping = new();
@@ -28,8 +23,7 @@ internal sealed class PeerProbe : IAsyncDisposable
     /// <exception cref="NodeStartException">A port cannot be opened.</exception>
     public PeerProbe(IEnumerable<Uri> urls)
     {
-        Uri[] all = [.. urls];
-        foreach (var url in all)
+        foreach (var url in urls)
         {
             try
             {
@@ -41,16 +35,19 @@ internal sealed class PeerProbe : IAsyncDisposable
             {
                 _listeners.ForEach(static listener => listener.Dispose());
                 throw new NodeStartException(
-                    $"The node cannot listen on {url.OriginalString}: {failure.Message}. Check that this machine has that address, "
-                    + "and stop what uses the port.",
+                    $"The node cannot listen on {url.OriginalString}: {failure.Message}. Check that --address is an address of this "
+                    + "machine, and stop what uses the port.",
                     failure);
             }
         }
 
-        _accepting = Task.WhenAll(_listeners.Zip(all, (listener, url) => AcceptAsync(listener, StartOf(url))));
+        _accepting = Task.WhenAll(_listeners.Select(AcceptAsync));
     }
 
     public byte[] Proof { get; } = RandomNumberGenerator.GetBytes(ProofBytes);
+
+    /// <summary>Gets a task that completes with the first caller that begins a TLS handshake, as members do.</summary>
+    public Task<IPAddress> Caller => _caller.Task;
 
     /// <summary>Returns why a URL does not lead to the probe with a proof; null if it does.</summary>
     public static Task<string?> FindProblemAsync(Uri url, ReadOnlyMemory<byte> proof) =>
@@ -58,14 +55,6 @@ internal sealed class PeerProbe : IAsyncDisposable
 
     /// <summary>Returns whether a URL leads to any probe. A member sends nothing before its caller does.</summary>
     public static async Task<bool> IsAtAsync(Uri url) => await FindProblemAsync(url, static _ => true) is null;
-
-    /// <summary>Waits a few seconds for the call of a member. Returns its address, or null.</summary>
-    public async Task<IPAddress?> FindCallerAsync(TimeProvider time, CancellationToken cancellationToken)
-    {
-        await Task.WhenAny(_caller.Task, Task.Delay(ListenFor, time, cancellationToken));
-        cancellationToken.ThrowIfCancellationRequested();
-        return _caller.Task.IsCompleted ? await _caller.Task : null;
-    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -75,8 +64,6 @@ internal sealed class PeerProbe : IAsyncDisposable
         _listeners.ForEach(static listener => listener.Dispose());
         _stopping.Dispose();
     }
-
-    private static byte[] StartOf(Uri url) => url.Scheme == Uri.UriSchemeHttps ? SecureStart : PlainStart;
 
     private static async Task<string?> FindProblemAsync(Uri url, Func<byte[], bool> accepts)
     {
@@ -95,24 +82,24 @@ internal sealed class PeerProbe : IAsyncDisposable
         }
     }
 
-    private async Task AcceptAsync(Socket listener, byte[] start)
+    private async Task AcceptAsync(Socket listener)
     {
         while (true)
         {
             // A silent caller must not delay the others.
-            _ = AnswerAsync(await listener.AcceptAsync(_stopping.Token), start);
+            _ = AnswerAsync(await listener.AcceptAsync(_stopping.Token));
         }
     }
 
-    private async Task AnswerAsync(Socket connection, byte[] start)
+    private async Task AnswerAsync(Socket connection)
     {
         using var owned = connection;
         using var limit = new CancellationTokenSource(ExchangeMax);
         try
         {
-            var (caller, first) = (((IPEndPoint)connection.RemoteEndPoint!).Address, new byte[start.Length]);
+            var (caller, first) = (((IPEndPoint)connection.RemoteEndPoint!).Address, new byte[1]);
             await connection.SendAsync(Proof, limit.Token);
-            if (await connection.ReceiveAsync(first, limit.Token) == start.Length && first.SequenceEqual(start))
+            if (await connection.ReceiveAsync(first, limit.Token) == 1 && first[0] == TlsHandshake)
             {
                 _caller.TrySetResult(caller.IsIPv4MappedToIPv6 ? caller.MapToIPv4() : caller);
             }

@@ -14,6 +14,9 @@ internal sealed class ClusterPin(int endpointCount)
     /// <summary>The endpoints at which the client's cluster has responded.</summary>
     private readonly HashSet<Uri> _own = [];
 
+    /// <summary>The addresses of removed members. Another cluster at one of them is no successor.</summary>
+    private readonly HashSet<Uri> _left = [];
+
     /// <summary>The possible successors that have responded with a leader since, by endpoint.</summary>
     private readonly Dictionary<Uri, (ClusterName? Cluster, bool IsRestore)> _replaced = [];
 
@@ -22,6 +25,7 @@ internal sealed class ClusterPin(int endpointCount)
 
     /// <summary>The cluster at each endpoint that was tried since the first replacement.</summary>
     private readonly Dictionary<Uri, ClusterName?> _tried = [];
+    private IReadOnlyList<Uri> _members = [];
     private volatile string? _name;
     private volatile bool _isOn = true;
     private int _endpointCount = endpointCount;
@@ -40,6 +44,16 @@ internal sealed class ClusterPin(int endpointCount)
         {
             (_endpointCount, _isOn) = (count, _isOn || count > 1);
             EndSearchLocked();
+        }
+    }
+
+    /// <summary>Called with the addresses of the current members.</summary>
+    public void SetMembers(IReadOnlyList<Uri> members)
+    {
+        lock (_lock)
+        {
+            _left.UnionWith(_members);
+            _left.ExceptWith(_members = members);
         }
     }
 
@@ -62,7 +76,7 @@ internal sealed class ClusterPin(int endpointCount)
 
                 _own.Add(endpoint);
             }
-            else if (hasLeader && (_own.Contains(endpoint) || (isRestore && !_foreign.Contains(cluster))))
+            else if (hasLeader && (IsOwnLocked(endpoint) || (isRestore && !_foreign.Contains(cluster))))
             {
                 _replaced[endpoint] = (cluster, isRestore);
             }
@@ -91,7 +105,7 @@ internal sealed class ClusterPin(int endpointCount)
     {
         foreach (var (endpoint, (cluster, isRestore)) in _replaced)
         {
-            if (!_own.Contains(endpoint))
+            if (!IsOwnLocked(endpoint))
             {
                 _foreign.Add(cluster);
             }
@@ -105,6 +119,8 @@ internal sealed class ClusterPin(int endpointCount)
     /// <summary>The counts distinguish an election in the client's cluster from a minority that was not restored.</summary>
     private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster) =>
         _replaced.ContainsKey(endpoint) && _tried.Count >= _endpointCount && CountLocked(cluster) > CountLocked(_cluster);
+
+    private bool IsOwnLocked(Uri endpoint) => _own.Contains(endpoint) && !_left.Contains(endpoint);
 
     private int CountLocked(ClusterName? cluster) => _tried.Values.Count(found => found == cluster);
 

@@ -177,6 +177,7 @@ internal sealed class EndpointPool : IDisposable
                 known.SetListed(members.Contains(address));
             }
 
+            Pin.SetMembers(members);
             if (used.SequenceEqual(_used))
             {
                 return false;

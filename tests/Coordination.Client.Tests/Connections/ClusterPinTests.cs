@@ -4,7 +4,7 @@ public sealed class ClusterPinTests
 {
     /// <summary>
     /// Each step is one of three endpoints and its cluster: in lower case without a leader, and a dash for a failure. The time of the
-    /// cluster's restore can follow.
+    /// cluster's restore can follow. An equals sign begins a list of the members.
     /// </summary>
     [Theory]
     [InlineData("a member without a leader decides nothing", "1y 2- 3X", "X")]
@@ -28,16 +28,27 @@ public sealed class ClusterPinTests
     [InlineData("old members with the same id return", "1X 2X 3X 3X5 3- 1X 2X 3- 1X 2X", "X5")]
     [InlineData("members of an earlier restore return", "1X5 2X5 3X6 3- 1X5 2X5 3- 1X5", "X6")]
     [InlineData("a wipe with the same id after a restore", "1X5 2X5 1X 2X 3- 1X", "X")]
+    [InlineData("another cluster at the address of a removed member", "=123 1X 2X 3X =12 3X 3Y 1- 2- 3Y", "X")]
+    [InlineData("a restore at the address of a removed member", "=123 1X 3X =12 3Y5 1- 2- 3Y5", "Y5")]
+    [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1- 2- 3Y", "Y")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)
     {
         var pin = new ClusterPin(endpointCount: 3);
 
         foreach (var step in steps.Split(' '))
         {
-            pin.Observe(new Uri($"http://n{step[0]}"), step[1] == '-' ? null : Read(step[1..]), char.IsUpper(step[1]));
+            if (step[0] == '=')
+            {
+                pin.SetMembers([.. step[1..].Select(AddressOf)]);
+                continue;
+            }
+
+            pin.Observe(AddressOf(step[0]), step[1] == '-' ? null : Read(step[1..]), char.IsUpper(step[1]));
         }
 
         Assert.Equal((situation, $"{Read(expected)}"), (situation, pin.Name));
+
+        static Uri AddressOf(char endpoint) => new($"http://n{endpoint}");
 
         static ClusterName Read(string text) => new(text[..1].ToUpperInvariant(), text.Length > 1 ? (ulong)(text[1] - '0') : 0);
     }

@@ -67,6 +67,39 @@ public sealed class OwnClusterTests
         });
     }
 
+    [Fact]
+    public async Task Clients_skip_another_cluster_at_the_address_of_a_removed_member()
+    {
+        await ClientPackages.PrepareAsync();
+        await using var own = new ServerCluster(ServerCommand.Coordinator, 2) { FlagsOf = static _ => ["--strict-reconfig-check=false"] };
+        await own.StartAll(Cancelled);
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Urls[1], own.Url], Timeout: 3), async workers =>
+        {
+            await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"before-{worker}")));
+            using var remaining = new Client.Endpoint(new Uri(own.Url), new CoordinationClientOptions());
+            var members = await remaining.Cluster.MemberListAsync(new(), cancellationToken: Cancelled);
+            var removed = members.Members.Single(static member => member.Name == "m1").ID;
+            await remaining.Cluster.MemberRemoveAsync(new() { ID = removed }, cancellationToken: Cancelled);
+            await own[1].Exit(Cancelled);
+
+            // The sessions move to the remaining member, which sends its list first.
+            await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"after-{worker}")));
+            await using var other = new ServerCluster(ServerCommand.Coordinator, 1)
+            {
+                FlagsOf = _ => [$"--listen-client-urls={own.Urls[1]}", $"--advertise-client-urls={own.Urls[1]}"],
+            };
+            other.Start(0);
+            await using var observer = new CoordinationClient(
+                new CoordinationClientOptions { Endpoints = { new Uri(own.Urls[1]) }, RequestTimeout = TimeSpan.FromMinutes(1) });
+            await observer.KeyValues.GetAsync("ready", cancellationToken: Cancelled);
+            await own.Kill(0, Cancelled);
+
+            var results = await Task.WhenAll(workers.Select(static worker => worker.RunAsync("leader", "a")));
+
+            Assert.Equal(["unavailable", "unavailable", "unavailable"], results);
+        });
+    }
+
     [Theory]
     [InlineData(Language.Node)]
     [InlineData(Language.Python)]

@@ -17,7 +17,9 @@ export function continues(cluster: string | undefined, expected: string): boolea
 export class ClusterPin {
   name: string | undefined;
   #endpointCount: number;
+  #members: string[] = [];
   readonly #own = new Set<string>();
+  readonly #left = new Set<string>();
   readonly #foreign = new Set<string | undefined>();
   readonly #replaced = new Map<string, { cluster: string | undefined; isRestore: boolean }>();
   readonly #tried = new Map<string, string | undefined>();
@@ -32,6 +34,13 @@ export class ClusterPin {
     this.#endSearch();
   }
 
+  /** Called with the addresses of the current members. Another cluster at the address of a removed one is no successor. */
+  setMembers(members: string[]): void {
+    this.#members.forEach((address) => this.#left.add(address));
+    members.forEach((address) => this.#left.delete(address));
+    this.#members = members;
+  }
+
   /** Records the result of a request, and returns whether the name has changed. A failed request has no cluster. */
   observe(endpoint: string, cluster: string | undefined, hasLeader: boolean): boolean {
     const own = this.name;
@@ -43,7 +52,7 @@ export class ClusterPin {
       }
 
       this.#own.add(endpoint);
-    } else if (hasLeader && (this.#own.has(endpoint) || (isRestore && !this.#foreign.has(cluster)))) {
+    } else if (hasLeader && (this.#isOwn(endpoint) || (isRestore && !this.#foreign.has(cluster)))) {
       this.#replaced.set(endpoint, { cluster, isRestore });
     }
 
@@ -63,9 +72,13 @@ export class ClusterPin {
     return true;
   }
 
+  #isOwn(endpoint: string): boolean {
+    return this.#own.has(endpoint) && !this.#left.has(endpoint);
+  }
+
   #rejectSuccessors(): void {
     for (const [endpoint, { cluster, isRestore }] of this.#replaced) {
-      if (!this.#own.has(endpoint)) {
+      if (!this.#isOwn(endpoint)) {
         this.#foreign.add(cluster);
       } else if (!isRestore) {
         this.#own.delete(endpoint);

@@ -70,6 +70,7 @@ export class Endpoints {
       return;
     }
 
+    this.pin.setMembers(advertised.flat());
     const isReachable = (address: string) => address.split(":")[0] === known.split(":")[0] && isLoopback(address) === isLoopback(known);
     const others = advertised.filter((urls) => !urls.some((address) => this.#configured.includes(address)));
     const all = [...new Set([...this.#configured, ...others.flatMap((urls) => urls.find(isReachable) ?? [])])];

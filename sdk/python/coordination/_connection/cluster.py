@@ -21,6 +21,8 @@ class ClusterPin:
         self.name: str | None = None
         self._endpoint_count = endpoint_count
         self._own: set[object] = set()
+        self._members: set[object] = set()
+        self._left: set[object] = set()
         self._foreign: set[str | None] = set()
         self._replaced: dict[object, tuple[str | None, bool]] = {}
         self._tried: dict[object, str | None] = {}
@@ -28,6 +30,10 @@ class ClusterPin:
     def set_endpoint_count(self, count: int) -> None:
         """Called when members were discovered, or have left."""
         self._endpoint_count, self._replaced, self._tried = count, {}, {}
+
+    def set_members(self, members: set[object]) -> None:
+        """Called with the addresses of the current members. Another cluster at the address of a removed one is no successor."""
+        self._left, self._members = (self._left | self._members) - members, members
 
     def observe(self, endpoint: object, cluster: str | None, has_leader: bool) -> bool:
         """Records the result of a request, and returns whether the name has changed. A failed request has no cluster."""
@@ -37,7 +43,7 @@ class ClusterPin:
             if has_leader:
                 self._reject_successors()
             self._own.add(endpoint)
-        elif has_leader and (endpoint in self._own or (is_restore and cluster not in self._foreign)):
+        elif has_leader and (self._is_own(endpoint) or (is_restore and cluster not in self._foreign)):
             self._replaced[endpoint] = (cluster, is_restore)
         if self._replaced:
             self._tried[endpoint] = cluster
@@ -47,9 +53,12 @@ class ClusterPin:
         self.name, self._own, self._replaced, self._tried = cluster, {endpoint}, {}, {}
         return True
 
+    def _is_own(self, endpoint: object) -> bool:
+        return endpoint in self._own and endpoint not in self._left
+
     def _reject_successors(self) -> None:
         for endpoint, (cluster, is_restore) in self._replaced.items():
-            if endpoint not in self._own:
+            if not self._is_own(endpoint):
                 self._foreign.add(cluster)
             elif not is_restore:
                 self._own.remove(endpoint)

@@ -47,6 +47,7 @@ class Endpoints:
         known = next((address for urls in advertised for address in urls if address in self.all), None)
         if known is None:
             return
+        self.pin.set_members({address for urls in advertised for address in urls})
         found = list(self._configured)
         for urls in advertised:
             if not any(address in found for address in urls):
