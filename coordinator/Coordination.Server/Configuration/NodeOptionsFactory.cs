@@ -24,7 +24,7 @@ internal static class NodeOptionsFactory
             ListenClientUrls = [.. options.ListenClientUrls, .. values.Get(MemberSettings.ListenClientHttpUrls)],
             InitialCluster = values.Get(ClusteringSettings.InitialCluster) is { Count: > 0 } members
                 ? members
-                : new Dictionary<string, IReadOnlyList<Uri>> { [options.Name] = options.InitialAdvertisePeerUrls },
+                : ListOnly(options),
             Discovery = DiscoverySettings.Complete(options.Discovery, values, report),
             AutoCompaction = AutoCompactionRules.Read(values, report),
             LogRotation = values.Get(ObservabilitySettings.EnableLogRotation) ? values.Get(ObservabilitySettings.LogRotation) : null,
@@ -32,6 +32,7 @@ internal static class NodeOptionsFactory
         };
         options = RegistrySettings.Fill(options, values, report);
         options = TrustSettings.Fill(options, values, report);
+        options = IgnoreListOfFounders(options);
         CheckTimes(options, values, report);
         UrlRules.Check(options, values, report);
         TlsRules.Check(options, report);
@@ -60,4 +61,13 @@ internal static class NodeOptionsFactory
             }
         }
     }
+
+    /// <summary>As in etcd, an added member that has data can restart with the <c>--initial-cluster</c> of the first members.</summary>
+    private static NodeOptions IgnoreListOfFounders(NodeOptions options) =>
+        !options.InitialCluster.ContainsKey(options.Name) && Identity.DataDirectory.FindOwner(options.DataDirectory) is { HasJoined: true }
+            ? options with { InitialCluster = ListOnly(options) }
+            : options;
+
+    private static Dictionary<string, IReadOnlyList<Uri>> ListOnly(NodeOptions options) =>
+        new() { [options.Name] = options.InitialAdvertisePeerUrls };
 }

@@ -1,6 +1,5 @@
 using Coordination.Replication.Directories;
 using Coordination.Server.Identity;
-using Coordination.Storage.Files;
 
 namespace Coordination.Server.Elastic;
 
@@ -18,7 +17,7 @@ internal static class FixedMember
             return await CoordinatorNode.StartEmbeddedAsync(_ => options, loggers, cancellationToken);
         }
 
-        var owner = FindOwner(options.DataDirectory);
+        var owner = DataDirectory.FindOwner(options.DataDirectory);
         Uri[] seeds = [.. options.InitialCluster.Values.SelectMany(static urls => urls)];
         try
         {
@@ -35,17 +34,4 @@ internal static class FixedMember
     private static bool IsDescribedAsAnother(StoredIdentity? owner, NodeOptions options) =>
         owner is { HasJoined: false } && options is { InitialCluster.Count: > 1, InitialClusterState: InitialClusterState.New }
         && !owner.Self.PeerUrls.Contains(options.InitialAdvertisePeerUrls[0].OriginalString);
-
-    private static StoredIdentity? FindOwner(string directory)
-    {
-        try
-        {
-            return IdentityFile.Find(RealFileSystem.Instance, directory);
-        }
-        catch (Exception failure) when (failure is DataDirectoryException or IOException or UnauthorizedAccessException)
-        {
-            // The start of the node reports the problem.
-            return null;
-        }
-    }
 }

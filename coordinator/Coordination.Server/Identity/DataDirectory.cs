@@ -86,6 +86,20 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>Returns whether a directory has a log or a state, also of a real etcd.</summary>
     public static bool HasData(string path) => FindData(path) is not null || Directory.Exists(System.IO.Path.Combine(path, FolderOfEtcd));
 
+    /// <summary>Returns the identity in a directory; null if it has none, or cannot be read.</summary>
+    public static StoredIdentity? FindOwner(string directory)
+    {
+        try
+        {
+            return IdentityFile.Find(RealFileSystem.Instance, directory);
+        }
+        catch (Exception failure) when (failure is DataDirectoryException or IOException or UnauthorizedAccessException)
+        {
+            // The start of the node reports the problem.
+            return null;
+        }
+    }
+
     /// <summary>Returns the error for a directory that cannot be read or written.</summary>
     public static NodeStartException Unusable(string path, Exception failure) => new(
         $"The data directory {path} cannot be used: {failure.Message.TrimEnd('.')}. Make it writable, or give another --data-dir.",

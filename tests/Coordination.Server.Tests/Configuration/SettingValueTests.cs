@@ -1,5 +1,7 @@
+using Coordination.Replication.Directories;
 using Coordination.Server.Configuration;
 using Coordination.Server.Listening;
+using Coordination.Storage.Files;
 
 namespace Coordination.Server.Tests.Configuration;
 
@@ -184,6 +186,33 @@ public sealed class SettingValueTests
     [InlineData("--initial-cluster=default=localhost:2380", "of the form http://host:port")]
     public void A_cluster_that_contradicts_the_rest_is_refused(string argument, string hint) =>
         Assert.Contains(hint, Configurations.Refuse(argument), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_an_added_member_restarts_with_a_list_that_omits_it(bool hasJoined)
+    {
+        var folder = Directory.CreateTempSubdirectory("coordination-added-");
+        try
+        {
+            var identity = Server.Identity.DataDirectory.InitialIdentityOf(NodeOptions.Default) with { HasJoined = hasJoined };
+            IdentityFile.Write(RealFileSystem.Instance, folder.FullName, identity);
+            string[] flags = [$"--data-dir={folder}", "--initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380"];
+
+            if (hasJoined)
+            {
+                Assert.Equal(["default"], Configurations.Run(flags).InitialCluster.Keys);
+            }
+            else
+            {
+                Assert.Contains("does not name this member", Configurations.Refuse(flags), StringComparison.Ordinal);
+            }
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
 
     [Fact]
     public void Feature_gates_switch_the_checkpoints_of_leases()
