@@ -92,6 +92,7 @@ internal sealed class LocalMember : IAsyncDisposable
         NodeTls? tls = null;
         try
         {
+            TakeoverMark.Check(options);
             options = await MemberDiscovery.FindAsync(options, logging.Loggers, cancellationToken);
             options = await Enrollment.PrepareAsync(options, logging.Loggers, cancellationToken);
             directory = DataDirectory.Open(options);

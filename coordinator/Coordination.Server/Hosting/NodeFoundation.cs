@@ -116,7 +116,6 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             var move = MemberMove.Create(member);
             await (move?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
             await OriginalClusterCheck.RunAsync(member, cancellationToken);
-            await TakeoverCheck.RunAsync(member, cancellationToken);
             member.Incarnation.Prepare(member.TakesOver);
             network = await ClusterNetwork.StartAsync(member);
             if (member.Incarnation.IsUndecided)
@@ -213,8 +212,10 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         {
             member.Directory.Store(member.Identity);
             member.Incarnation.Mark.Clear();
+            TakeoverMark.Set(member.Directory.Path);
             var takeover = new ClusterTakeover(store, member.Members, member.Loggers.CreateLogger<ClusterTakeover>());
-            await StartStep.RunAsync(takeover.RunAsync, store.Failed, cancellationToken);
+            string[] peerUrls = [.. member.Options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString)];
+            await StartStep.RunAsync(stop => takeover.RunAsync(peerUrls, stop), store.Failed, cancellationToken);
         }
     }
 

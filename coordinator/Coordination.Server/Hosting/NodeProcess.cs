@@ -87,7 +87,7 @@ internal static class NodeProcess
     /// <summary>As in etcd, this is no failure, so that service managers do not start the member again.</summary>
     private static async Task<int> ReportRemovalAsync(SystemdNotifier systemd)
     {
-        const string Message = "The member has been permanently removed from the cluster. Delete its data directory.";
+        const string Message = "The member has been permanently removed from the cluster. Move its data directory away.";
         systemd.Stopping(Message);
         await Console.Error.WriteLineAsync(Message);
         return Stopped;

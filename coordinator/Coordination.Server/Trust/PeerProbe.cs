@@ -15,6 +15,9 @@ internal sealed class PeerProbe : IAsyncDisposable
     private const byte TlsHandshake = 22;
     private static readonly TimeSpan ExchangeMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>Members call a missing member at least once a second.</summary>
+    private static readonly TimeSpan ListenFor = TimeSpan.FromSeconds(3);
+
     private readonly List<Socket> _listeners = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<IPAddress> _caller = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,15 +49,20 @@ internal sealed class PeerProbe : IAsyncDisposable
 
     public byte[] Proof { get; } = RandomNumberGenerator.GetBytes(ProofBytes);
 
-    /// <summary>Gets a task that completes with the first caller that begins a TLS handshake, as members do.</summary>
-    public Task<IPAddress> Caller => _caller.Task;
-
     /// <summary>Returns why a URL does not lead to the probe with a proof; null if it does.</summary>
     public static Task<string?> FindProblemAsync(Uri url, ReadOnlyMemory<byte> proof) =>
         FindProblemAsync(url, received => proof.Span.SequenceEqual(received));
 
     /// <summary>Returns whether a URL leads to any probe. A member sends nothing before its caller does.</summary>
     public static async Task<bool> IsAtAsync(Uri url) => await FindProblemAsync(url, static _ => true) is null;
+
+    /// <summary>Waits a few seconds for a caller that begins a TLS handshake, as members do. Returns its address, or null.</summary>
+    public async Task<IPAddress?> FindCallerAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(_caller.Task, Task.Delay(ListenFor, time, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        return _caller.Task.IsCompleted ? await _caller.Task : null;
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -20,6 +20,8 @@ public sealed class TakeoverTests
 
         // A second loss of the quorum still needs the flag.
         await Task.WhenAll(site.Machines.Select(static machine => machine.KillAsync()));
+        await site.First.ExpectRefusalAsync("has already used --force-new-cluster", forced);
+        File.Delete(Path.Combine(site.First.Data, "forced"));
         await site.First.StartAsync(forced);
         await site.WaitForVotersAsync(1);
     }

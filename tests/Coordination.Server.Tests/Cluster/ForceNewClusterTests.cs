@@ -94,27 +94,59 @@ public sealed class ForceNewClusterTests
     }
 
     [Fact]
-    public async Task A_flag_that_was_left_in_the_settings_does_not_remove_running_members()
+    public async Task A_flag_that_was_left_in_the_settings_does_not_remove_the_new_members()
     {
         await using var cluster = await EmbeddedCluster.StartAsync(members: 1);
         await cluster.StopAsync("n1");
         await cluster.StartAloneAsync("n1");
+
+        // The flag does no harm while the member is alone.
+        await cluster.StopAsync("n1");
+        await cluster.StartAloneAsync("n1");
         await cluster.JoinAsync("n2", "n1");
         await cluster.JoinAsync("n3", "n1");
+        await Eventually.Holds(() => cluster.Nodes.All(static node => node.Foundation.Store.Default.GetMembers().Voters.Count == 3));
         await cluster.StopAsync("n1");
         await cluster.UntilLeaderAsync();
         await PutAsync(cluster, "n2", "acknowledged");
+        await cluster.StopAsync("n2");
+        await cluster.StopAsync("n3");
 
         var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAloneAsync("n1"));
 
         Assert.Contains("has already used --force-new-cluster", refusal.Message, StringComparison.Ordinal);
-        await cluster.StartAsync("n1");
+        await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
         Assert.Equal(["acknowledged"], await ReadKeysAsync(cluster, "n1"));
 
         // A second loss of the quorum still needs the flag.
-        await Task.WhenAll(cluster.Names.Select(cluster.StopAsync));
+        foreach (var name in cluster.Names)
+        {
+            await cluster.StopAsync(name);
+        }
+
         await cluster.StartAloneAsync("n1");
         await PutAsync(cluster, "n1", "alone");
+    }
+
+    [Fact]
+    public async Task A_removed_member_with_the_last_copy_takes_over()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await cluster.UntilAllAnswerAsync("n1");
+        await PutAsync(cluster, "n3", "kept");
+        await cluster.RemoveAsync("n3", "n1");
+        await cluster["n3"].Failed.WaitAsync(Token);
+        await cluster.ForgetAsync("n1");
+        await cluster.ForgetAsync("n2");
+        await cluster.StopAsync("n3");
+
+        await cluster.StartAloneAsync("n3");
+
+        await cluster.StopAsync("n3");
+        await cluster.StartAsync("n3");
+        await cluster.JoinAsync("n4", "n3");
+        await PutAsync(cluster, "n4", "new");
+        Assert.Equal(["kept", "new"], await ReadKeysAsync(cluster, "n4"));
     }
 
     private static async Task<long> PutAsync(EmbeddedCluster cluster, string asked, string key)
