@@ -25,6 +25,6 @@ internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onP
         return cluster is not { } found || own is null || own == name || found.Continues(ClusterName.Parse(own))
             ? null
             : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
-                + "After a restore, stop all old members. After undoing one, restart this client.";
+                + "After a restore, stop all old members. After undoing one, or restoring on other machines, restart this client.";
     }
 }

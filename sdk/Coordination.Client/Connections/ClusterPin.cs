@@ -2,8 +2,8 @@ namespace Coordination.Client;
 
 /// <summary>
 /// Decides which cluster a client belongs to: the first one that responds with a leader. A restore or a wipe can change the cluster's id,
-/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any endpoint. It follows a later restore
-/// with the same id immediately. The old members then count as another cluster. The Node and Python clients have the same rule.
+/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any member's address. It follows a later
+/// restore with the same id immediately. The old members then count as another cluster. The Node and Python clients have the same rule.
 /// It uses no clock or network. Thread-safe.
 /// </summary>
 /// <param name="endpointCount">The number of distinct endpoints.</param>
@@ -76,7 +76,7 @@ internal sealed class ClusterPin(int endpointCount)
 
                 _own.Add(endpoint);
             }
-            else if (hasLeader && (IsOwnLocked(endpoint) || (isRestore && !_foreign.Contains(cluster))))
+            else if (hasLeader && (IsOwnLocked(endpoint) || (isRestore && CanBeMemberLocked(endpoint) && !_foreign.Contains(cluster))))
             {
                 _replaced[endpoint] = (cluster, isRestore);
             }
@@ -121,6 +121,9 @@ internal sealed class ClusterPin(int endpointCount)
         _replaced.ContainsKey(endpoint) && _tried.Count >= _endpointCount && CountLocked(cluster) > CountLocked(_cluster);
 
     private bool IsOwnLocked(Uri endpoint) => _own.Contains(endpoint) && !_left.Contains(endpoint);
+
+    /// <summary>A restore at another address can be the test of a backup, for example on a retired machine.</summary>
+    private bool CanBeMemberLocked(Uri endpoint) => _members.Count == 0 || _members.Contains(endpoint);
 
     private int CountLocked(ClusterName? cluster) => _tried.Values.Count(found => found == cluster);
 

@@ -29,7 +29,10 @@ public sealed class ClusterPinTests
     [InlineData("members of an earlier restore return", "1X5 2X5 3X6 3- 1X5 2X5 3- 1X5", "X6")]
     [InlineData("a wipe with the same id after a restore", "1X5 2X5 1X 2X 3- 1X", "X")]
     [InlineData("another cluster at the address of a removed member", "=123 1X 2X 3X =12 3X 3Y 1- 2- 3Y", "X")]
-    [InlineData("a restore at the address of a removed member", "=123 1X 3X =12 3Y5 1- 2- 3Y5", "Y5")]
+    [InlineData("a test restore at the address of a removed member", "=123 1X 3X =12 3Y5 1- 2- 3Y5", "X")]
+    [InlineData("a test restore at an address that was outdated from the start", "1X =12 3Y5 1- 2- 3Y5", "X")]
+    [InlineData("a restore on a member that was down at the start", "1X =123 3Y5 1- 2- 3Y5", "Y5")]
+    [InlineData("a restore behind a DNS name of the cluster", "1X 3X =12 3Y5 1- 2- 3Y5", "Y5")]
     [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1- 2- 3Y", "Y")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)
     {

@@ -68,7 +68,7 @@ public sealed class OwnClusterTests
     }
 
     [Fact]
-    public async Task Clients_skip_another_cluster_at_the_address_of_a_removed_member()
+    public async Task Clients_skip_a_restored_cluster_at_the_address_of_a_removed_member()
     {
         await ClientPackages.PrepareAsync();
         await using var own = new ServerCluster(ServerCommand.Coordinator, 2) { FlagsOf = static _ => ["--strict-reconfig-check=false"] };
@@ -84,10 +84,11 @@ public sealed class OwnClusterTests
 
             // The sessions move to the remaining member, which sends its list first.
             await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"after-{worker}")));
-            await using var other = new ServerCluster(ServerCommand.Coordinator, 1)
-            {
-                FlagsOf = _ => [$"--listen-client-urls={own.Urls[1]}", $"--advertise-client-urls={own.Urls[1]}"],
-            };
+            string[] flags = [];
+            await using var other = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => flags };
+            await other.StartAll(Cancelled);
+            await other.Kill(0, Cancelled);
+            flags = ["--force-new-cluster", $"--listen-client-urls={own.Urls[1]}", $"--advertise-client-urls={own.Urls[1]}"];
             other.Start(0);
             await using var observer = new CoordinationClient(
                 new CoordinationClientOptions { Endpoints = { new Uri(own.Urls[1]) }, RequestTimeout = TimeSpan.FromMinutes(1) });

@@ -45,6 +45,7 @@ export class ClusterPin {
   observe(endpoint: string, cluster: string | undefined, hasLeader: boolean): boolean {
     const own = this.name;
     const isRestore = parseName(cluster).restored > parseName(own).restored;
+    const canBeMember = this.#members.length === 0 || this.#members.includes(endpoint);
     if (cluster !== undefined && cluster === own) {
       if (hasLeader) {
         this.#rejectSuccessors();
@@ -52,7 +53,7 @@ export class ClusterPin {
       }
 
       this.#own.add(endpoint);
-    } else if (hasLeader && (this.#isOwn(endpoint) || (isRestore && !this.#foreign.has(cluster)))) {
+    } else if (hasLeader && (this.#isOwn(endpoint) || (isRestore && canBeMember && !this.#foreign.has(cluster)))) {
       this.#replaced.set(endpoint, { cluster, isRestore });
     }
 

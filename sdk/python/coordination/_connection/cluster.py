@@ -39,11 +39,12 @@ class ClusterPin:
         """Records the result of a request, and returns whether the name has changed. A failed request has no cluster."""
         own = self.name
         is_restore = _parse_name(cluster)[1] > _parse_name(own)[1]
+        can_be_member = not self._members or endpoint in self._members
         if cluster is not None and cluster == own:
             if has_leader:
                 self._reject_successors()
             self._own.add(endpoint)
-        elif has_leader and (self._is_own(endpoint) or (is_restore and cluster not in self._foreign)):
+        elif has_leader and (self._is_own(endpoint) or (is_restore and can_be_member and cluster not in self._foreign)):
             self._replaced[endpoint] = (cluster, is_restore)
         if self._replaced:
             self._tried[endpoint] = cluster
