@@ -25,7 +25,7 @@ internal sealed class BackgroundWork(IReplicaScheduler scheduler)
         {
             if (_isClosed)
             {
-                throw new InvalidOperationException("The replica has stopped.");
+                throw new ReplicaStoppedException();
             }
 
             var task = isCopy ? scheduler.RunCopyAsync(work) : scheduler.RunAsync(work);

@@ -100,7 +100,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         Backlogs.Close();
         foreach (var waiter in _compactionWaiters)
         {
-            waiter.TrySetException(new InvalidOperationException("The replica has stopped."));
+            waiter.TrySetException(new ReplicaStoppedException());
         }
 
         _compactionWaiters.Clear();

@@ -69,7 +69,7 @@ public sealed class ClusterMetadata
 
             if (!await next.WaitAsync(cancellationToken).ConfigureAwait(false))
             {
-                throw new InvalidOperationException("The replica has stopped.");
+                throw new ReplicaStoppedException();
             }
         }
     }

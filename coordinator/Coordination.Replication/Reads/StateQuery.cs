@@ -11,7 +11,7 @@ internal sealed class StateQuery<T>(Func<PartitionState, T> query)
     {
         if (state is null)
         {
-            TrySetException(new InvalidOperationException("The replica has stopped."));
+            TrySetException(new ReplicaStoppedException());
             return;
         }
 

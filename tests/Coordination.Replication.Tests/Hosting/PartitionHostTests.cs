@@ -100,7 +100,7 @@ public sealed class PartitionHostTests
         Assert.All(await Task.WhenAll(waiting), outcome => Assert.True(outcome.End is ProposalEnd.Applied or ProposalEnd.Stopped));
         Assert.Equal(ProposalEnd.Stopped, (await replica.ProposeAsync(HostFixture.Put("late", "value"))).End);
         Assert.Equal(ReadEnd.Stopped, (await replica.ReadAsync()).End);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => replica.QueryAsync(state => state.AppliedIndex));
+        await Assert.ThrowsAsync<ReplicaStoppedException>(() => replica.QueryAsync(state => state.AppliedIndex));
     }
 
     [Fact]

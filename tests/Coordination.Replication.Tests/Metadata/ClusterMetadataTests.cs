@@ -120,8 +120,8 @@ public sealed class ClusterMetadataTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
         Assert.False(stopped.IsCompleted);
         await cluster.CloseAsync(1);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => stopped);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => metadata.WaitForChangeAsync(0, Token));
+        await Assert.ThrowsAsync<ReplicaStoppedException>(() => stopped);
+        await Assert.ThrowsAsync<ReplicaStoppedException>(() => metadata.WaitForChangeAsync(0, Token));
         Assert.Equal(MetadataWriteEnd.Unknown, (await metadata.TryWriteAsync([Put("a", "1")])).End);
         Assert.Equal(ReadEnd.Stopped, (await metadata.ReadAsync()).End);
     }
