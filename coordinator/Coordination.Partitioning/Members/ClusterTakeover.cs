@@ -19,10 +19,8 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
     private const int MemberRowsMax = 10;
 
     /// <summary>Runs until the metadata are written.</summary>
-    /// <param name="peerUrls">The URLs that this member gets if it was removed. Its directory can be the last copy of the data.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task RunAsync(IReadOnlyList<string> peerUrls, CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         var metadata = host.Default.Metadata;
         MetadataRead read;
@@ -35,7 +33,7 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
 
         var known = read.Snapshot;
         var current = members.Read(known);
-        var self = current.FirstOrDefault(member => member.Id == host.MemberId) ?? new ClusterMember(host.MemberId, "", peerUrls, []);
+        var self = current.FirstOrDefault(member => member.Id == host.MemberId) ?? throw new MemberRemovedException();
         ClusterMember[] others = [.. current.Where(member => member.Id != host.MemberId)];
         LogForced(self.Id, members.ClusterId);
         foreach (var other in others)
@@ -65,7 +63,6 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
             [
                 MemberRows.Serialize(known), MemberRows.Write(known, self with { IsLearner = false }),
                 MemberRows.WriteDraining(self.Id, isDraining: false), MemberRows.WriteNonVoting(self.Id, isNonVoting: false),
-                MemberRows.UndoRemoval(self.Id),
             ],
             cancellationToken)
             .ConfigureAwait(false);

@@ -133,9 +133,6 @@ internal static class MemberRows
         new(KeyOf(RemovedBegin, member), MetadataCondition.None, ReadOnlyMemory<byte>.Empty),
     ];
 
-    /// <summary>Returns the write with which a removed member takes over the cluster.</summary>
-    public static MetadataWrite UndoRemoval(ulong member) => WriteMark(KeyOf(RemovedBegin, member), isSet: false);
-
     /// <summary>Returns the write that fails if the members have changed since <paramref name="basis"/>.</summary>
     public static MetadataWrite Serialize(MetadataSnapshot basis) => new(Changes, IsUnchanged(basis, Changes), ReadOnlyMemory<byte>.Empty);
 

@@ -125,6 +125,13 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private void OnRemoved()
     {
         _members.HasLeft = true;
-        _mark.SetRemoved();
+        if (MemberRows.IsRemoved(_home.View.Metadata, _members.SelfId))
+        {
+            _mark.SetLeft();
+        }
+        else
+        {
+            _mark.SetRemoved();
+        }
     }
 }

@@ -214,8 +214,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             member.Incarnation.Mark.Clear();
             TakeoverMark.Set(member.Directory.Path);
             var takeover = new ClusterTakeover(store, member.Members, member.Loggers.CreateLogger<ClusterTakeover>());
-            string[] peerUrls = [.. member.Options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString)];
-            await StartStep.RunAsync(stop => takeover.RunAsync(peerUrls, stop), store.Failed, cancellationToken);
+            await StartStep.RunAsync(takeover.RunAsync, store.Failed, cancellationToken);
         }
     }
 

@@ -55,7 +55,11 @@ internal sealed partial class LocalIncarnation(
     /// <exception cref="NodeStartException">The directory cannot be written, or has a second cluster.</exception>
     public void Prepare(bool takesOver)
     {
-        if (!takesOver)
+        if (takesOver)
+        {
+            mark.CheckTakeover();
+        }
+        else
         {
             mark.Check();
         }

@@ -12,6 +12,7 @@ namespace Coordination.Server.Incarnations;
 internal sealed class SecondClusterMark(DataDirectory directory)
 {
     private const string RemovedReason = "removed";
+    private const string LeftReason = "left";
 
     private readonly Lock _lock = new();
     private readonly string _file = Path.Combine(directory.Path, DataFolders.SecondCluster);
@@ -43,6 +44,19 @@ internal sealed class SecondClusterMark(DataDirectory directory)
     /// <summary>Marks a removed member, and returns the reason. <c>--force-new-cluster</c> can remove a majority.</summary>
     public Exception SetRemoved() => Set(RemovedReason);
 
+    /// <summary>Marks a member whose own data say that it was removed. Its id is never used again.</summary>
+    public void SetLeft() => Set(LeftReason);
+
+    /// <summary>Refuses <c>--force-new-cluster</c> for a member that has left, before the takeover changes its log.</summary>
+    public void CheckTakeover()
+    {
+        if (File.Exists(_file) && File.ReadAllText(_file) == LeftReason)
+        {
+            throw new NodeStartException(
+                "This member was removed from its cluster. Use --force-new-cluster on another member, or restore a backup.");
+        }
+    }
+
     /// <summary>Removes the mark, after the operator has made this directory the latest incarnation.</summary>
     public void Clear() => File.Delete(_file);
 
@@ -61,7 +75,7 @@ internal sealed class SecondClusterMark(DataDirectory directory)
     }
 
     private static Exception Describe(string reason) =>
-        reason == RemovedReason ? new MemberRemovedException() : new NodeStartException(reason);
+        reason is RemovedReason or LeftReason ? new MemberRemovedException() : new NodeStartException(reason);
 
     private Exception Set(string reason)
     {

@@ -1,6 +1,7 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Partitioning.Maps;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Directories;
 using Coordination.StateMachine.Partitions;
 using Google.Protobuf;
 using Partition = Coordination.Protocol.V1.Partition;
@@ -129,24 +130,22 @@ public sealed class ForceNewClusterTests
     }
 
     [Fact]
-    public async Task A_removed_member_with_the_last_copy_takes_over()
+    public async Task A_removed_member_refuses_to_take_over_and_keeps_its_log()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
-        await cluster.UntilAllAnswerAsync("n1");
-        await PutAsync(cluster, "n3", "kept");
-        await cluster.RemoveAsync("n3", "n1");
-        await cluster["n3"].Failed.WaitAsync(Token);
-        await cluster.ForgetAsync("n1");
-        await cluster.ForgetAsync("n2");
-        await cluster.StopAsync("n3");
 
-        await cluster.StartAloneAsync("n3");
+        // The leader is the first to apply its removal.
+        var id = (await cluster.UntilAllAnswerAsync("n1")).Replicas[0].LeaderId;
+        var leader = cluster.Names.Single(name => cluster[name].MemberId == id);
+        await cluster.RemoveAsync(leader, leader);
+        await cluster[leader].Failed.WaitAsync(Token);
+        await cluster.StopAsync(leader);
+        var before = StoppedMember.Read(cluster.GetDataDirectory(leader));
 
-        await cluster.StopAsync("n3");
-        await cluster.StartAsync("n3");
-        await cluster.JoinAsync("n4", "n3");
-        await PutAsync(cluster, "n4", "new");
-        Assert.Equal(["kept", "new"], await ReadKeysAsync(cluster, "n4"));
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAloneAsync(leader));
+
+        Assert.Contains("This member was removed", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before.Voters, StoppedMember.Read(cluster.GetDataDirectory(leader)).Voters);
     }
 
     private static async Task<long> PutAsync(EmbeddedCluster cluster, string asked, string key)
