@@ -15,7 +15,7 @@ internal sealed class ExpectedCluster
     public ExpectedCluster(NodeIdentity identity, LeaderMonitor leaders, Incarnation? incarnation)
     {
         _leaders = leaders;
-        _cluster = new ClusterName($"{identity.ClusterId:x}", incarnation is { IsBootstrap: false } ? incarnation.Term : 0);
+        _cluster = new ClusterName($"{identity.ClusterId:x}", incarnation is { IsBootstrap: false } ? (long)incarnation.Term : 0);
         _name = _cluster.ToString();
     }
 
@@ -29,7 +29,7 @@ internal sealed class ExpectedCluster
 
         var response = features.GetRequiredFeature<IHttpResponseFeature>();
         response.Headers[ClusterGuard.Header] = _leaders.HasLeader ? _name : _name + ClusterGuard.NoLeader;
-        if (expected == _name || expected == ClusterGuard.Any || _cluster.Continues(ClusterName.Parse(expected.ToString())))
+        if (expected == _name || expected == ClusterGuard.Any || _cluster.Matches(ClusterName.Parse(expected.ToString())))
         {
             return true;
         }

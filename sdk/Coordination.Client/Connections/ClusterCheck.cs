@@ -22,7 +22,7 @@ internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onP
         }
 
         var own = expected == ClusterGuard.Any ? pin.Name : expected;
-        return cluster is not { } found || own is null || own == name || found.Continues(ClusterName.Parse(own))
+        return cluster is not { } found || own is null || own == name || found.Matches(ClusterName.Parse(own))
             ? null
             : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
                 + "After a restore, stop all old members. After undoing one, or restoring on other machines, restart this client.";

@@ -2,9 +2,9 @@ namespace Coordination.Client;
 
 /// <summary>
 /// Decides which cluster a client belongs to: the first one that responds with a leader. A restore or a wipe can change the cluster's id,
-/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any member's address. It follows a later
-/// restore with the same id immediately. The old members then count as another cluster. The Node and Python clients have the same rule.
-/// It uses no clock or network. Thread-safe.
+/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any member's address. If such a restore
+/// keeps the id, the client follows it immediately. The old members then count as another cluster.
+/// The Node and Python clients have the same rule. It uses no clock or network. Thread-safe.
 /// </summary>
 /// <param name="endpointCount">The number of distinct endpoints.</param>
 internal sealed class ClusterPin(int endpointCount)
@@ -66,6 +66,7 @@ internal sealed class ClusterPin(int endpointCount)
         lock (_lock)
         {
             var isRestore = cluster?.Restored > _cluster?.Restored;
+            var canSucceed = IsOwnLocked(endpoint) || (isRestore && CanBeMemberLocked(endpoint));
             if (cluster is not null && cluster == _cluster)
             {
                 if (hasLeader && _replaced.Count > 0)
@@ -76,7 +77,7 @@ internal sealed class ClusterPin(int endpointCount)
 
                 _own.Add(endpoint);
             }
-            else if (hasLeader && (IsOwnLocked(endpoint) || (isRestore && CanBeMemberLocked(endpoint) && !_foreign.Contains(cluster))))
+            else if (hasLeader && canSucceed && (IsOwnLocked(endpoint) || !_foreign.Contains(cluster)))
             {
                 _replaced[endpoint] = (cluster, isRestore);
             }
@@ -86,8 +87,8 @@ internal sealed class ClusterPin(int endpointCount)
                 _tried[endpoint] = cluster;
             }
 
-            var isChosen = _cluster is not { } own || (isRestore && cluster?.Id == own.Id) || IsSuccessorLocked(endpoint, cluster);
-            if (!hasLeader || !isChosen)
+            var keepsId = canSucceed && isRestore && cluster?.Id == _cluster?.Id;
+            if (!hasLeader || !(_cluster is null || keepsId || IsSuccessorLocked(endpoint, cluster)))
             {
                 return false;
             }

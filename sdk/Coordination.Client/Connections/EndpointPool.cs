@@ -187,7 +187,7 @@ internal sealed class EndpointPool : IDisposable
             if (!Pin.IsOn)
             {
                 // No response has named the cluster. The next one adds the time of its restore.
-                Pin.Observe(source, new ClusterName(cluster), hasLeader: true);
+                Pin.Observe(source, new ClusterName(cluster, ClusterName.AnyRestore), hasLeader: true);
             }
 
             Pin.SetEndpointCount(used.Length);

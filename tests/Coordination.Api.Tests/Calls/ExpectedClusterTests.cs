@@ -65,6 +65,7 @@ public sealed class ExpectedClusterTests
 
     [Theory]
     [InlineData("", HttpStatusCode.OK)]
+    [InlineData(";restored=-1", HttpStatusCode.OK)]
     [InlineData(";restored=5", HttpStatusCode.PreconditionFailed)]
     [InlineData(";restored=yesterday", HttpStatusCode.PreconditionFailed)]
     public async Task A_member_refuses_requests_for_a_later_restore_of_its_cluster(string restore, HttpStatusCode expected)

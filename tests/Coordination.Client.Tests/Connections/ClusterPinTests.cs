@@ -31,6 +31,7 @@ public sealed class ClusterPinTests
     [InlineData("another cluster at the address of a removed member", "=123 1X 2X 3X =12 3X 3Y 1- 2- 3Y", "X")]
     [InlineData("a test restore at the address of a removed member", "=123 1X 3X =12 3Y5 1- 2- 3Y5", "X")]
     [InlineData("a test restore at an address that was outdated from the start", "1X =12 3Y5 1- 2- 3Y5", "X")]
+    [InlineData("a test restore with the same id on a retired machine", "=123 1X 3X =12 3X5 1- 2- 3X5", "X")]
     [InlineData("a restore on a member that was down at the start", "1X =123 3Y5 1- 2- 3Y5", "Y5")]
     [InlineData("a restore behind a DNS name of the cluster", "1X 3X =12 3Y5 1- 2- 3Y5", "Y5")]
     [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1- 2- 3Y", "Y")]
@@ -53,6 +54,6 @@ public sealed class ClusterPinTests
 
         static Uri AddressOf(char endpoint) => new($"http://n{endpoint}");
 
-        static ClusterName Read(string text) => new(text[..1].ToUpperInvariant(), text.Length > 1 ? (ulong)(text[1] - '0') : 0);
+        static ClusterName Read(string text) => new(text[..1].ToUpperInvariant(), text.Length > 1 ? text[1] - '0' : 0);
     }
 }

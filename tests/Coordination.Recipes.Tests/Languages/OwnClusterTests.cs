@@ -51,8 +51,7 @@ public sealed class OwnClusterTests
         {
             await UntilServedAsync(workers);
             await old.Kill(0, Cancelled);
-            Directory.CreateDirectory(later.DataDirectoryOf(0));
-            await ClientPackages.RunAsync("cp", "--archive", $"{old.DataDirectoryOf(0)}/.", later.DataDirectoryOf(0));
+            await CopyAsync(old, later);
             await later.StartAll(Cancelled);
             await UntilServedAsync(workers);
             await old.Restart(0, Cancelled);
@@ -67,8 +66,10 @@ public sealed class OwnClusterTests
         });
     }
 
-    [Fact]
-    public async Task Clients_skip_a_restored_cluster_at_the_address_of_a_removed_member()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Clients_skip_a_restored_cluster_at_the_address_of_a_removed_member(bool hasSameId)
     {
         await ClientPackages.PrepareAsync();
         await using var own = new ServerCluster(ServerCommand.Coordinator, 2) { FlagsOf = static _ => ["--strict-reconfig-check=false"] };
@@ -86,14 +87,22 @@ public sealed class OwnClusterTests
             await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"after-{worker}")));
             string[] flags = [];
             await using var other = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => flags };
-            await other.StartAll(Cancelled);
-            await other.Kill(0, Cancelled);
+            await own.Kill(0, Cancelled);
+            if (hasSameId)
+            {
+                await CopyAsync(own, other);
+            }
+            else
+            {
+                await other.StartAll(Cancelled);
+                await other.Kill(0, Cancelled);
+            }
+
             flags = ["--force-new-cluster", $"--listen-client-urls={own.Urls[1]}", $"--advertise-client-urls={own.Urls[1]}"];
             other.Start(0);
             await using var observer = new CoordinationClient(
                 new CoordinationClientOptions { Endpoints = { new Uri(own.Urls[1]) }, RequestTimeout = TimeSpan.FromMinutes(1) });
             await observer.KeyValues.GetAsync("ready", cancellationToken: Cancelled);
-            await own.Kill(0, Cancelled);
 
             var results = await Task.WhenAll(workers.Select(static worker => worker.RunAsync("leader", "a")));
 
@@ -118,6 +127,12 @@ public sealed class OwnClusterTests
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => ClientPackages.RunAsync(words[0], words[1..]));
 
         Assert.Contains("must begin with https://", failure.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task CopyAsync(ServerCluster source, ServerCluster target)
+    {
+        Directory.CreateDirectory(target.DataDirectoryOf(0));
+        await ClientPackages.RunAsync("cp", "--archive", $"{source.DataDirectoryOf(0)}/.", target.DataDirectoryOf(0));
     }
 
     private static Task UntilServedAsync(Worker[] workers) =>

@@ -7,12 +7,6 @@ function parseName(name: string | undefined): { id: string; restored: number } {
   return { id, restored: Number(restored) || 0 };
 }
 
-/** Returns whether a cluster is the expected one, or a later restore of it. */
-export function continues(cluster: string | undefined, expected: string): boolean {
-  const [found, wanted] = [parseName(cluster), parseName(expected)];
-  return found.id === wanted.id && found.restored >= wanted.restored;
-}
-
 /** Decides which cluster a client belongs to. ClusterPin.cs of the .NET client explains the rule. */
 export class ClusterPin {
   name: string | undefined;
@@ -46,6 +40,7 @@ export class ClusterPin {
     const own = this.name;
     const isRestore = parseName(cluster).restored > parseName(own).restored;
     const canBeMember = this.#members.length === 0 || this.#members.includes(endpoint);
+    const canSucceed = this.#isOwn(endpoint) || (isRestore && canBeMember);
     if (cluster !== undefined && cluster === own) {
       if (hasLeader) {
         this.#rejectSuccessors();
@@ -53,7 +48,7 @@ export class ClusterPin {
       }
 
       this.#own.add(endpoint);
-    } else if (hasLeader && (this.#isOwn(endpoint) || (isRestore && canBeMember && !this.#foreign.has(cluster)))) {
+    } else if (hasLeader && canSucceed && (this.#isOwn(endpoint) || !this.#foreign.has(cluster))) {
       this.#replaced.set(endpoint, { cluster, isRestore });
     }
 
@@ -61,8 +56,8 @@ export class ClusterPin {
       this.#tried.set(endpoint, cluster);
     }
 
-    const isChosen = own === undefined || (isRestore && continues(cluster, own)) || this.#isSuccessor(endpoint, cluster);
-    if (!hasLeader || !isChosen) {
+    const keepsId = canSucceed && isRestore && parseName(cluster).id === parseName(own).id;
+    if (!hasLeader || !(own === undefined || keepsId || this.#isSuccessor(endpoint, cluster))) {
       return false;
     }
 

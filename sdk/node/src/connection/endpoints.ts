@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
 import type * as https from "node:https";
 import { unescape } from "node:querystring";
-import { CLUSTER_HEADER, ClusterPin, continues } from "./cluster.js";
+import { CLUSTER_HEADER, ClusterPin } from "./cluster.js";
 
 export interface ConnectionOptions {
   /** The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. Commas separate several. */
@@ -86,7 +86,7 @@ export class Endpoints {
     const cluster = named?.replace(";no-leader", "");
     this.pin.observe(address, cluster, cluster !== undefined && cluster === named);
     const own = expected ?? this.pin.name;
-    return cluster !== undefined && own !== undefined && !continues(cluster, own)
+    return cluster !== undefined && own !== undefined && cluster !== own
       ? `it belongs to cluster ${cluster}, but this client uses cluster ${own}; list the endpoints of one cluster only`
       : undefined;
   }

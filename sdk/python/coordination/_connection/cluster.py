@@ -8,12 +8,6 @@ def _parse_name(name: str | None) -> tuple[str, int]:
     return cluster_id, int(restored) if restored.isdecimal() else 0
 
 
-def continues(cluster: str | None, expected: str) -> bool:
-    """Returns whether a cluster is the expected one, or a later restore of it."""
-    (found_id, found_time), (expected_id, expected_time) = _parse_name(cluster), _parse_name(expected)
-    return found_id == expected_id and found_time >= expected_time
-
-
 class ClusterPin:
     """Decides which cluster a client belongs to. ClusterPin.cs of the .NET client explains the rule."""
 
@@ -40,16 +34,17 @@ class ClusterPin:
         own = self.name
         is_restore = _parse_name(cluster)[1] > _parse_name(own)[1]
         can_be_member = not self._members or endpoint in self._members
+        can_succeed = self._is_own(endpoint) or (is_restore and can_be_member)
         if cluster is not None and cluster == own:
             if has_leader:
                 self._reject_successors()
             self._own.add(endpoint)
-        elif has_leader and (self._is_own(endpoint) or (is_restore and can_be_member and cluster not in self._foreign)):
+        elif has_leader and can_succeed and (self._is_own(endpoint) or cluster not in self._foreign):
             self._replaced[endpoint] = (cluster, is_restore)
         if self._replaced:
             self._tried[endpoint] = cluster
-        is_chosen = own is None or (is_restore and continues(cluster, own)) or self._is_successor(endpoint, cluster)
-        if not has_leader or not is_chosen:
+        keeps_id = can_succeed and is_restore and _parse_name(cluster)[0] == _parse_name(own)[0]
+        if not has_leader or not (own is None or keeps_id or self._is_successor(endpoint, cluster)):
             return False
         self.name, self._own, self._replaced, self._tried = cluster, {endpoint}, {}, {}
         return True

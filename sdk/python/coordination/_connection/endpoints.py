@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .cluster import CLUSTER_HEADER, ClusterPin, continues
+from .cluster import CLUSTER_HEADER, ClusterPin
 
 
 class Endpoints:
@@ -62,7 +62,7 @@ class Endpoints:
         cluster = named.removesuffix(";no-leader") if named else None
         self.pin.observe(address, cluster, cluster is not None and cluster == named)
         own = expected or self.pin.name
-        if cluster and own and not continues(cluster, own):
+        if cluster and own and cluster != own:
             return f"it belongs to cluster {cluster}, but this client uses cluster {own}; list the endpoints of one cluster only"
         return None
 
