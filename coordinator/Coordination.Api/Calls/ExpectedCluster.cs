@@ -6,18 +6,11 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Coordination.Api.Calls;
 
 /// <summary>Refuses requests for another cluster: the member's side of <see cref="ClusterGuard"/>. Thread-safe.</summary>
-internal sealed class ExpectedCluster
+internal sealed class ExpectedCluster(NodeIdentity identity, LeaderMonitor leaders, Incarnation? incarnation)
 {
-    private readonly LeaderMonitor _leaders;
-    private readonly ClusterName _cluster;
-    private readonly string _name;
-
-    public ExpectedCluster(NodeIdentity identity, LeaderMonitor leaders, Incarnation? incarnation)
-    {
-        _leaders = leaders;
-        _cluster = new ClusterName($"{identity.ClusterId:x}", incarnation is { IsBootstrap: false } ? (long)incarnation.Term : 0);
-        _name = _cluster.ToString();
-    }
+    private readonly ClusterName _name = incarnation is { IsBootstrap: false }
+        ? ClusterName.OfRestore(identity.ClusterId, incarnation.Term)
+        : ClusterName.OfBootstrap(identity.ClusterId, incarnation?.Id ?? 0);
 
     /// <summary>Names this cluster in the response if the request has the header. Returns whether to serve the request.</summary>
     public bool TryAdmit(IFeatureCollection features)
@@ -28,8 +21,8 @@ internal sealed class ExpectedCluster
         }
 
         var response = features.GetRequiredFeature<IHttpResponseFeature>();
-        response.Headers[ClusterGuard.Header] = _leaders.HasLeader ? _name : _name + ClusterGuard.NoLeader;
-        if (expected == _name || expected == ClusterGuard.Any || _cluster.Matches(ClusterName.Parse(expected.ToString())))
+        response.Headers[ClusterGuard.Header] = leaders.HasLeader ? _name.Text : _name.Text + ClusterGuard.NoLeader;
+        if (expected == ClusterGuard.Any || _name.Matches(expected))
         {
             return true;
         }

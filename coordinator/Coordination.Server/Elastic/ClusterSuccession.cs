@@ -16,7 +16,7 @@ internal sealed class ClusterSuccession
     /// <summary>Records a response of the current search. A member without a report counts as having a leader.</summary>
     public void Record(Uri server, ulong cluster, IncarnationReport? report)
     {
-        var restored = report is { Incarnation.IsBootstrap: false } ? (long)report.Incarnation.Term : 0;
+        var restored = report is { Incarnation.IsBootstrap: false } ? report.Incarnation.Term : 0;
         lock (_lock)
         {
             _responses[server] = new(server, cluster, report?.HasLeader ?? true, restored);
@@ -44,7 +44,7 @@ internal sealed class ClusterSuccession
     }
 
     private bool ObserveLocked(Response response) =>
-        _pin.Observe(response.Server, new ClusterName($"{response.Cluster:x}", response.Restored), response.HasLeader);
+        _pin.Observe(response.Server, ClusterName.OfRestore(response.Cluster, response.Restored), response.HasLeader);
 
-    private sealed record Response(Uri Server, ulong Cluster, bool HasLeader, long Restored);
+    private sealed record Response(Uri Server, ulong Cluster, bool HasLeader, ulong Restored);
 }

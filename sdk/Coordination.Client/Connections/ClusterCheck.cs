@@ -15,14 +15,14 @@ internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onP
     public string? Observe(string expected, string? named)
     {
         var name = named?.Replace(ClusterGuard.NoLeader, "", StringComparison.Ordinal);
-        var cluster = name is null ? default(ClusterName?) : ClusterName.Parse(name);
+        var cluster = name is null ? default(ClusterName?) : new ClusterName(name);
         if (pin.Observe(address, cluster, hasLeader: name is not null && name == named))
         {
             onPinned?.Invoke(address);
         }
 
         var own = expected == ClusterGuard.Any ? pin.Name : expected;
-        return cluster is not { } found || own is null || own == name || found.Matches(ClusterName.Parse(own))
+        return cluster is not { } found || own is null || found.Matches(own)
             ? null
             : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
                 + "After a restore, stop all old members. After undoing one, or restoring on other machines, restart this client.";

@@ -45,6 +45,9 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
 
         // A request that was sent before the cluster was known may have been processed.
         response.Dispose();
-        throw new HttpRequestException(expected == Any ? HttpRequestError.Unknown : HttpRequestError.ConnectionError, foreign);
+        throw new OtherClusterException(expected == Any ? HttpRequestError.Unknown : HttpRequestError.ConnectionError, foreign);
     }
+
+    /// <summary>A member of another cluster has responded.</summary>
+    internal sealed class OtherClusterException(HttpRequestError error, string message) : HttpRequestException(error, message);
 }

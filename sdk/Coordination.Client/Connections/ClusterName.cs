@@ -2,25 +2,29 @@ using System.Globalization;
 
 namespace Coordination.Client;
 
-/// <summary>The value of <see cref="ClusterGuard.Header"/>. It includes the time of a restore, because a restore can keep the id.</summary>
-/// <param name="Id">The cluster's id, in hexadecimal.</param>
-/// <param name="Restored">The time of the last restore or <c>--force-new-cluster</c>, in milliseconds since 1970; 0 for none.</param>
-internal readonly record struct ClusterName(string Id, long Restored = 0)
+/// <summary>
+/// The value of <see cref="ClusterGuard.Header"/>: a cluster's id, and the bootstrap or restore with which its data began. The id alone is
+/// not unique, because it follows from the flags.
+/// </summary>
+/// <param name="Text">The value. A client sends only the id until a response has named the rest.</param>
+internal readonly record struct ClusterName(string Text)
 {
-    /// <summary>The time in the name that a client sends while it knows only the id.</summary>
-    public const long AnyRestore = -1;
-
     private const string RestoredField = ";restored=";
 
-    /// <summary>Reads the result of <see cref="ToString"/>. Any other text becomes an id that no cluster has.</summary>
-    public static ClusterName Parse(string text) =>
-        text.IndexOf(RestoredField, StringComparison.Ordinal) is >= 0 and var end
-        && long.TryParse(text.AsSpan(end + RestoredField.Length), CultureInfo.InvariantCulture, out var restored)
-            ? new(text[..end], restored)
-            : new(text);
+    /// <summary>Gets the cluster's id, in hexadecimal.</summary>
+    public string Id => Text.Split(';')[0];
+
+    /// <summary>Gets the time of the last restore or <c>--force-new-cluster</c>, in milliseconds since 1970; 0 for none.</summary>
+    public ulong Restored => Text.IndexOf(RestoredField, StringComparison.Ordinal) is >= 0 and var start
+        && ulong.TryParse(Text.AsSpan(start + RestoredField.Length), CultureInfo.InvariantCulture, out var time) ? time : 0;
+
+    /// <summary>Names a cluster that began with empty directories. The incarnation is 0 for clusters of releases up to 0.3.0.</summary>
+    public static ClusterName OfBootstrap(ulong id, ulong incarnation) => new($"{id:x};bootstrap={incarnation:x}");
+
+    public static ClusterName OfRestore(ulong id, ulong time) => new($"{id:x}{RestoredField}{time}");
 
     /// <summary>Returns whether this cluster may serve a request with the expected name.</summary>
-    public bool Matches(ClusterName expected) => Id == expected.Id && (Restored == expected.Restored || expected.Restored == AnyRestore);
+    public bool Matches(string? expected) => Text == expected || Id == expected;
 
-    public override string ToString() => Restored == 0 ? Id : string.Create(CultureInfo.InvariantCulture, $"{Id}{RestoredField}{Restored}");
+    public override string ToString() => Text;
 }

@@ -88,7 +88,8 @@ internal sealed class ClusterPin(int endpointCount)
             }
 
             var keepsId = canSucceed && isRestore && cluster?.Id == _cluster?.Id;
-            if (!hasLeader || !(_cluster is null || keepsId || IsSuccessorLocked(endpoint, cluster)))
+            var completesName = cluster != _cluster && cluster?.Matches(_name) == true && CanBeMemberLocked(endpoint);
+            if (!hasLeader || !(_cluster is null || keepsId || completesName || IsSuccessorLocked(endpoint, cluster)))
             {
                 return false;
             }

@@ -88,7 +88,8 @@ internal sealed class Endpoint : IDisposable
     public void OnFailure(TimeSpan duration) => _channel?.OnFailure(duration);
 
     /// <summary>Sends a request without a user on a temporary connection, so that the <see cref="ClusterPin"/> sees the response.</summary>
-    public async Task IdentifyAsync()
+    /// <returns>The error if the endpoint belongs to another cluster; otherwise null.</returns>
+    public async Task<string?> IdentifyAsync()
     {
         using var http = new HttpClient(CreateHandler(Address, _options))
         {
@@ -100,10 +101,16 @@ internal sealed class Endpoint : IDisposable
         {
             (await http.GetAsync(new Uri(Url, "/version"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false)).Dispose();
         }
+        catch (ClusterGuard.OtherClusterException foreign)
+        {
+            return foreign.Message;
+        }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
             // The first call to this endpoint identifies it, or reports the failure.
         }
+
+        return null;
     }
 
     public void Dispose() => _channel?.Dispose();

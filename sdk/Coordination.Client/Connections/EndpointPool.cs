@@ -186,8 +186,8 @@ internal sealed class EndpointPool : IDisposable
             IReadOnlyList<Endpoint> all = [.. used.Select(static each => each.Endpoint)];
             if (!Pin.IsOn)
             {
-                // No response has named the cluster. The next one adds the time of its restore.
-                Pin.Observe(source, new ClusterName(cluster, ClusterName.AnyRestore), hasLeader: true);
+                // No response has named the cluster. The next one completes the name.
+                Pin.Observe(source, new ClusterName(cluster), hasLeader: true);
             }
 
             Pin.SetEndpointCount(used.Length);
@@ -277,7 +277,13 @@ internal sealed class EndpointPool : IDisposable
     {
         foreach (var endpoint in _all.Where(endpoint => endpoint.Address != known))
         {
-            _ = Task.Run(endpoint.IdentifyAsync);
+            _ = Task.Run(async () =>
+            {
+                if (await endpoint.IdentifyAsync().ConfigureAwait(false) is { } foreign)
+                {
+                    _telemetry.EndpointFailed(endpoint.Address, foreign, isFirstFailure: true, TimeSpan.Zero);
+                }
+            });
         }
     }
 

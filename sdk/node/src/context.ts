@@ -49,6 +49,7 @@ export class Context {
     this.warnNow = options.onWarning
       ? this.warn
       : (message) => void process.emit("warning", Object.assign(new Error(message), { name: "CoordinationWarning" }));
+    this.http.warn = this.warn;
     this.store = new Store(this.http);
     this.watcher = new Watcher(this.http);
     this.session = new Session(this.http);

@@ -59,19 +59,19 @@ public sealed class ExpectedClusterTests
         Assert.True(upgrade is { IsAccepted: false, Cluster: not (null or "1") }, $"{upgrade}");
         Assert.All(refusals, static refusal => Assert.Equal(FailureKind.NotDone, CallFailure.KindOf(refusal)));
         Assert.Contains("this client uses cluster 1", CallFailure.ReasonOf(refusals[1]), StringComparison.Ordinal);
+        Assert.Contains("this client uses cluster 1", await endpoint.IdentifyAsync(), StringComparison.Ordinal);
         var leases = await endpoint.Leases.LeaseLeasesAsync(new(), [new(ClusterGuard.Header, ClusterGuard.Any)], cancellationToken: Token);
         Assert.Empty(leases.Leases);
     }
 
     [Theory]
     [InlineData("", HttpStatusCode.OK)]
-    [InlineData(";restored=-1", HttpStatusCode.OK)]
+    [InlineData(";bootstrap=2", HttpStatusCode.PreconditionFailed)]
     [InlineData(";restored=5", HttpStatusCode.PreconditionFailed)]
-    [InlineData(";restored=yesterday", HttpStatusCode.PreconditionFailed)]
-    public async Task A_member_refuses_requests_for_a_later_restore_of_its_cluster(string restore, HttpStatusCode expected)
+    public async Task A_member_refuses_requests_for_another_incarnation_of_its_cluster(string incarnation, HttpStatusCode expected)
     {
         await using var node = await StartAsync("own", LoopbackPorts.Find().ClientUrl);
-        using var http = new HttpClient { DefaultRequestHeaders = { { ClusterGuard.Header, $"{node.ClusterId:x}{restore}" } } };
+        using var http = new HttpClient { DefaultRequestHeaders = { { ClusterGuard.Header, $"{node.ClusterId:x}{incarnation}" } } };
 
         using var response = await http.GetAsync(new Uri(node.ClientUrl, "/health"), Token);
 
@@ -85,9 +85,9 @@ public sealed class ExpectedClusterTests
         var pin = new ClusterPin(endpointCount: 2);
         using var endpoint = new Client.Endpoint(node.Node.ClientUrl, new CoordinationClientOptions(), pin);
 
-        await endpoint.IdentifyAsync();
+        Assert.Null(await endpoint.IdentifyAsync());
 
-        Assert.Equal($"{(await node.PutAsync("a", await node.SignInAsync("ada"))).Header.ClusterId:x}", pin.Name);
+        Assert.Equal($"{(await node.PutAsync("a", await node.SignInAsync("ada"))).Header.ClusterId:x}", new ClusterName(pin.Name!).Id);
     }
 
     private static Task<CoordinatorNode> StartAsync(string cluster, Uri url) => CoordinatorNode.StartEmbeddedAsync(

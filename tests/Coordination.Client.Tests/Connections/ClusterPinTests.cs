@@ -4,7 +4,7 @@ public sealed class ClusterPinTests
 {
     /// <summary>
     /// Each step is one of three endpoints and its cluster: in lower case without a leader, and a dash for a failure. The time of the
-    /// cluster's restore can follow. An equals sign begins a list of the members.
+    /// cluster's restore can follow, or B for a second bootstrap. An equals sign begins a list of the members.
     /// </summary>
     [Theory]
     [InlineData("a member without a leader decides nothing", "1y 2- 3X", "X")]
@@ -32,6 +32,8 @@ public sealed class ClusterPinTests
     [InlineData("a test restore at the address of a removed member", "=123 1X 3X =12 3Y5 1- 2- 3Y5", "X")]
     [InlineData("a test restore at an address that was outdated from the start", "1X =12 3Y5 1- 2- 3Y5", "X")]
     [InlineData("a test restore with the same id on a retired machine", "=123 1X 3X =12 3X5 1- 2- 3X5", "X")]
+    [InlineData("a retired founder that starts again without data", "=123 1X 3X =12 3XB 1- 2- 3XB", "X")]
+    [InlineData("a wipe with the same id", "=123 1X 2X 1XB 2XB 3- 1XB", "XB")]
     [InlineData("a restore on a member that was down at the start", "1X =123 3Y5 1- 2- 3Y5", "Y5")]
     [InlineData("a restore behind a DNS name of the cluster", "1X 3X =12 3Y5 1- 2- 3Y5", "Y5")]
     [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1- 2- 3Y", "Y")]
@@ -54,6 +56,22 @@ public sealed class ClusterPinTests
 
         static Uri AddressOf(char endpoint) => new($"http://n{endpoint}");
 
-        static ClusterName Read(string text) => new(text[..1].ToUpperInvariant(), text.Length > 1 ? text[1] - '0' : 0);
+        static ClusterName Read(string text) => text.ToUpperInvariant() switch
+        {
+            [var id, 'B'] => ClusterName.OfBootstrap(id, 2),
+            [var id, var time] => ClusterName.OfRestore(id, (ulong)(time - '0')),
+            var id => ClusterName.OfBootstrap(id[0], 1),
+        };
+    }
+
+    [Fact]
+    public void A_client_that_knows_only_the_id_completes_the_name()
+    {
+        var (pin, address, name) = (new ClusterPin(endpointCount: 3), new Uri("http://n1"), ClusterName.OfBootstrap(0x2a, 7));
+        pin.Observe(address, new ClusterName("2a"), hasLeader: true);
+
+        Assert.True(pin.Observe(address, name, hasLeader: true));
+        Assert.False(pin.Observe(address, name, hasLeader: true));
+        Assert.Equal("2a;bootstrap=7", pin.Name);
     }
 }

@@ -19,7 +19,7 @@ public sealed class MemberDiscoveryTests
 
         Assert.Equal(discovered, string.Join(' ', client.Connections.Endpoints.All.Skip(1).Select(Describe)));
         Assert.Equal([new Uri(seed)], client.Endpoints);
-        Assert.Equal(discovered.Length > 0 ? "2a;restored=-1" : null, client.PinnedCluster);
+        Assert.Equal(discovered.Length > 0 ? "2a" : null, client.PinnedCluster);
     }
 
     [Fact]

@@ -66,6 +66,26 @@ public sealed class OwnClusterTests
         });
     }
 
+    [Fact]
+    public async Task Clients_skip_an_empty_cluster_with_the_same_id()
+    {
+        await ClientPackages.PrepareAsync();
+        string[] flags = ["--initial-advertise-peer-urls=http://127.0.0.1:1", "--initial-cluster=m0=http://127.0.0.1:1"];
+        await using var own = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => flags };
+        await using var empty = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => flags };
+        await own.StartAll(Cancelled);
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Url, empty.Url], Timeout: 3), async workers =>
+        {
+            await UntilServedAsync(workers);
+            await empty.StartAll(Cancelled);
+            await own.Kill(0, Cancelled);
+
+            var results = await Task.WhenAll(workers.Select(static worker => worker.RunAsync("leader", "a")));
+
+            Assert.Equal(["unavailable", "unavailable", "unavailable"], results);
+        });
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

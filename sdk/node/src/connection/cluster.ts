@@ -3,8 +3,7 @@ export const CLUSTER_HEADER = "coordination-cluster";
 
 /** Returns the id in a cluster's name, and the time of its last restore or 0. */
 function parseName(name: string | undefined): { id: string; restored: number } {
-  const [id = "", restored] = name?.split(";restored=") ?? [];
-  return { id, restored: Number(restored) || 0 };
+  return { id: name?.split(";")[0] ?? "", restored: Number(name?.split(";restored=")[1]) || 0 };
 }
 
 /** Decides which cluster a client belongs to. ClusterPin.cs of the .NET client explains the rule. */

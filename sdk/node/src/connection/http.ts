@@ -31,6 +31,8 @@ export class Http {
   readonly requestTimeoutMs: number;
   /** Called when a member has failed. */
   onLeave: (address: string) => void = ignore;
+  /** Called when an endpoint belongs to another cluster. */
+  warn: (message: string) => void = ignore;
   readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MS });
   readonly #secure: https.Agent;
   readonly #calls = new Semaphore(CALLS_MAX);
@@ -130,7 +132,7 @@ export class Http {
         throw error;
       });
       const body = await read(response, response.statusCode === 200 ? request.onLine : undefined);
-      this.#checkCluster(address, expected, response.headers);
+      this.#checkCluster(address, expected, response.headers, request);
       return parse(response.statusCode ?? 0, body);
     } finally {
       ends.forEach((end) => end());
@@ -160,12 +162,16 @@ export class Http {
     return { "content-type": "application/json", [CLUSTER_HEADER]: cluster, ...(basic && { authorization: `Basic ${basic}` }) };
   }
 
-  #checkCluster(address: string, expected: string | undefined, headers: http.IncomingHttpHeaders): void {
+  #checkCluster(address: string, expected: string | undefined, headers: http.IncomingHttpHeaders, request: Request): void {
     const known = this.endpoints.pin.name;
     const problem = this.endpoints.checkCluster(address, expected, headers);
     if (this.endpoints.pin.name !== known) {
       // Find the cluster's other endpoints while it is alive. This one may not return after a restore.
       this.endpoints.all.filter((other) => other !== address).forEach((other) => this.exchange(other, IDENTIFY).catch(ignore));
+    }
+
+    if (problem && request === IDENTIFY) {
+      this.warn(`${address} is not used: ${problem}`);
     }
 
     if (problem) {

@@ -4,8 +4,8 @@ CLUSTER_HEADER = "coordination-cluster"
 
 def _parse_name(name: str | None) -> tuple[str, int]:
     """Returns the id in a cluster's name, and the time of its last restore or 0."""
-    cluster_id, _, restored = (name or "").partition(";restored=")
-    return cluster_id, int(restored) if restored.isdecimal() else 0
+    restored = (name or "").partition(";restored=")[2]
+    return (name or "").partition(";")[0], int(restored) if restored.isdecimal() else 0
 
 
 class ClusterPin:

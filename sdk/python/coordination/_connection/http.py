@@ -11,7 +11,7 @@ from urllib.parse import quote
 import aiohttp
 from yarl import URL
 
-from .._errors import RefusedError, UnavailableError
+from .._errors import RefusedError, UnavailableError, log
 from .._tasks import spawn
 from .._time import backoff, now
 from .cluster import CLUSTER_HEADER
@@ -108,7 +108,7 @@ class Http:
                 timeout=aiohttp.ClientTimeout(total=self.attempt_timeout + request.wait),
             ) as response:
                 has_responded = True
-                self._check_cluster(address, expected, response)
+                self._check_cluster(address, expected, request, response)
                 return _parse(response.status, await _read(response, request.on_line if response.status == 200 else None))
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
             if not has_responded:
@@ -129,13 +129,15 @@ class Http:
             headers["Authorization"] = "Basic " + base64.b64encode(":".join(credentials.values()).encode()).decode()
         return headers
 
-    def _check_cluster(self, address: str, expected: str | None, response: aiohttp.ClientResponse) -> None:
+    def _check_cluster(self, address: str, expected: str | None, request: Request, response: aiohttp.ClientResponse) -> None:
         known = self.endpoints.pin.name
         problem = self.endpoints.check_cluster(address, expected, response.headers)
         if self.endpoints.pin.name != known:
             # Find the cluster's other endpoints while it is alive. This one may not return after a restore.
             for other in set(self.endpoints.all) - {address}:
                 spawn(self.exchange(other, IDENTIFY))
+        if problem and request is IDENTIFY:
+            log.warning("%s is not used: %s", address, problem)
         if problem:
             raise ValueError(problem)
 
