@@ -6,7 +6,7 @@ parts=()
 declare -A needs purposes commands
 part() { parts+=("$1") needs[$1]=$2 purposes[$1]=$3 commands[$1]=$4; }
 
-part landing '' 'the landing gate' .ci/run
+part landing '' 'the landing gate' 'env --unset=JIT_COORDINATOR_EXECUTABLE --unset=results .ci/run'
 part build '' 'the solution and the packaged server' 'build_tests; publish_server'
 part previous '' 'the build of the previous release' tests/previous-release.sh
 
