@@ -17,6 +17,9 @@ internal sealed class ClusterPin(int endpointCount)
     /// <summary>The addresses of removed members. Another cluster at one of them is no successor.</summary>
     private readonly HashSet<Uri> _left = [];
 
+    /// <summary>The members of the replaced cluster, until its successor has as many. A recovery can take several attempts.</summary>
+    private readonly HashSet<Uri> _former = [];
+
     /// <summary>The possible successors that have responded with a leader since, by endpoint.</summary>
     private readonly Dictionary<Uri, (ClusterName? Cluster, bool IsRestore)> _replaced = [];
 
@@ -30,6 +33,9 @@ internal sealed class ClusterPin(int endpointCount)
     private volatile bool _isOn = true;
     private int _endpointCount = endpointCount;
     private ClusterName? _cluster;
+
+    /// <summary>The cluster that a wipe has replaced. It returns at <see cref="_former"/> if the wipe was an accident.</summary>
+    private ClusterName? _wiped;
 
     /// <summary>Gets the <see cref="ClusterName"/> of the client's cluster as text; null until it is known.</summary>
     public string? Name => _name;
@@ -54,6 +60,10 @@ internal sealed class ClusterPin(int endpointCount)
         {
             _left.UnionWith(_members);
             _left.ExceptWith(_members = members);
+            if (members.Count >= _former.Count)
+            {
+                _former.Clear();
+            }
         }
     }
 
@@ -66,7 +76,8 @@ internal sealed class ClusterPin(int endpointCount)
         lock (_lock)
         {
             var isRestore = cluster?.Restored > _cluster?.Restored;
-            var canSucceed = IsOwnLocked(endpoint) || (isRestore && CanBeMemberLocked(endpoint));
+            var returns = cluster == _wiped && _former.Contains(endpoint);
+            var canSucceed = IsOwnLocked(endpoint) || returns || (isRestore && CanBeMemberLocked(endpoint));
             if (cluster is not null && cluster == _cluster)
             {
                 if (hasLeader && _replaced.Count > 0)
@@ -92,6 +103,12 @@ internal sealed class ClusterPin(int endpointCount)
             if (!hasLeader || !(_cluster is null || keepsId || completesName || IsSuccessorLocked(endpoint, cluster)))
             {
                 return false;
+            }
+
+            if (_cluster is not null && !completesName)
+            {
+                _former.UnionWith(_members);
+                (_members, _wiped) = ([], isRestore || returns ? null : _cluster);
             }
 
             (_cluster, _name) = (cluster, cluster?.ToString());
@@ -125,7 +142,8 @@ internal sealed class ClusterPin(int endpointCount)
     private bool IsOwnLocked(Uri endpoint) => _own.Contains(endpoint) && !_left.Contains(endpoint);
 
     /// <summary>A restore at another address can be the test of a backup, for example on a retired machine.</summary>
-    private bool CanBeMemberLocked(Uri endpoint) => _members.Count == 0 || _members.Contains(endpoint);
+    private bool CanBeMemberLocked(Uri endpoint) =>
+        _members.Count + _former.Count == 0 || _members.Contains(endpoint) || _former.Contains(endpoint);
 
     private int CountLocked(ClusterName? cluster) => _tried.Values.Count(found => found == cluster);
 

@@ -11,6 +11,8 @@ export class ClusterPin {
   name: string | undefined;
   #endpointCount: number;
   #members: string[] = [];
+  #wiped: string | undefined;
+  readonly #former = new Set<string>();
   readonly #own = new Set<string>();
   readonly #left = new Set<string>();
   readonly #foreign = new Set<string | undefined>();
@@ -32,14 +34,18 @@ export class ClusterPin {
     this.#members.forEach((address) => this.#left.add(address));
     members.forEach((address) => this.#left.delete(address));
     this.#members = members;
+    if (members.length >= this.#former.size) {
+      this.#former.clear();
+    }
   }
 
   /** Records the result of a request, and returns whether the name has changed. A failed request has no cluster. */
   observe(endpoint: string, cluster: string | undefined, hasLeader: boolean): boolean {
     const own = this.name;
     const isRestore = parseName(cluster).restored > parseName(own).restored;
-    const canBeMember = this.#members.length === 0 || this.#members.includes(endpoint);
-    const canSucceed = this.#isOwn(endpoint) || (isRestore && canBeMember);
+    const canBeMember = this.#members.length + this.#former.size === 0 || this.#members.includes(endpoint) || this.#former.has(endpoint);
+    const returns = cluster === this.#wiped && this.#former.has(endpoint);
+    const canSucceed = this.#isOwn(endpoint) || returns || (isRestore && canBeMember);
     if (cluster !== undefined && cluster === own) {
       if (hasLeader) {
         this.#rejectSuccessors();
@@ -58,6 +64,12 @@ export class ClusterPin {
     const keepsId = canSucceed && isRestore && parseName(cluster).id === parseName(own).id;
     if (!hasLeader || !(own === undefined || keepsId || this.#isSuccessor(endpoint, cluster))) {
       return false;
+    }
+
+    if (own !== undefined) {
+      this.#members.forEach((address) => this.#former.add(address));
+      this.#members = [];
+      this.#wiped = isRestore || returns ? undefined : own;
     }
 
     this.name = cluster;

@@ -17,6 +17,8 @@ class ClusterPin:
         self._own: set[object] = set()
         self._members: set[object] = set()
         self._left: set[object] = set()
+        self._former: set[object] = set()
+        self._wiped: str | None = None
         self._foreign: set[str | None] = set()
         self._replaced: dict[object, tuple[str | None, bool]] = {}
         self._tried: dict[object, str | None] = {}
@@ -28,13 +30,16 @@ class ClusterPin:
     def set_members(self, members: set[object]) -> None:
         """Called with the addresses of the current members. Another cluster at the address of a removed one is no successor."""
         self._left, self._members = (self._left | self._members) - members, members
+        if len(members) >= len(self._former):
+            self._former = set()
 
     def observe(self, endpoint: object, cluster: str | None, has_leader: bool) -> bool:
         """Records the result of a request, and returns whether the name has changed. A failed request has no cluster."""
         own = self.name
         is_restore = _parse_name(cluster)[1] > _parse_name(own)[1]
-        can_be_member = not self._members or endpoint in self._members
-        can_succeed = self._is_own(endpoint) or (is_restore and can_be_member)
+        can_be_member = not (self._members or self._former) or endpoint in self._members or endpoint in self._former
+        returns = cluster == self._wiped and endpoint in self._former
+        can_succeed = self._is_own(endpoint) or returns or (is_restore and can_be_member)
         if cluster is not None and cluster == own:
             if has_leader:
                 self._reject_successors()
@@ -46,6 +51,9 @@ class ClusterPin:
         keeps_id = can_succeed and is_restore and _parse_name(cluster)[0] == _parse_name(own)[0]
         if not has_leader or not (own is None or keeps_id or self._is_successor(endpoint, cluster)):
             return False
+        if own is not None:
+            self._former, self._members = self._former | self._members, set()
+            self._wiped = None if is_restore or returns else own
         self.name, self._own, self._replaced, self._tried = cluster, {endpoint}, {}, {}
         return True
 
