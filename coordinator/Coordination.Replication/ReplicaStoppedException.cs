@@ -1,4 +1,4 @@
 namespace Coordination.Replication;
 
-/// <summary>A call has reached a replica that has stopped. Whatever stopped it logs the cause.</summary>
+/// <summary>Thrown by calls to a stopped replica. Background tasks log it at debug level, because the cause is already logged.</summary>
 internal sealed class ReplicaStoppedException() : InvalidOperationException("The replica has stopped."), IExpectedFailure;

@@ -1,9 +1,8 @@
 namespace Coordination.Client;
 
 /// <summary>
-/// Decides which cluster a client belongs to: the first one that responds with a leader. A restore or a wipe can change the cluster's id,
-/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any member's address. If such a restore
-/// keeps the id, the client follows it immediately. The old members then count as another cluster.
+/// Decides which cluster a client belongs to. The client starts with the first cluster that responds with a leader. It changes clusters
+/// only after a restore or a wipe; <c>docs/reference/client.md</c> lists the conditions.
 /// The Node and Python clients have the same rule. It uses no clock or network. Thread-safe.
 /// </summary>
 /// <param name="endpointCount">The number of distinct endpoints.</param>
