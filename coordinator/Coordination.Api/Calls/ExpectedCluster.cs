@@ -12,6 +12,8 @@ internal sealed class ExpectedCluster(NodeIdentity identity, LeaderMonitor leade
         ? ClusterName.OfRestore(identity.ClusterId, incarnation.Term)
         : ClusterName.OfBootstrap(identity.ClusterId, incarnation?.Id ?? 0);
 
+    private string Responder => field ??= $"{_name}{ClusterGuard.Member}{identity.MemberId:x}";
+
     /// <summary>Names this cluster in the response if the request has the header. Returns whether to serve the request.</summary>
     public bool TryAdmit(IFeatureCollection features)
     {
@@ -21,7 +23,7 @@ internal sealed class ExpectedCluster(NodeIdentity identity, LeaderMonitor leade
         }
 
         var response = features.GetRequiredFeature<IHttpResponseFeature>();
-        response.Headers[ClusterGuard.Header] = leaders.HasLeader ? _name.Text : _name.Text + ClusterGuard.NoLeader;
+        response.Headers[ClusterGuard.Header] = leaders.HasLeader ? Responder : Responder + ClusterGuard.NoLeader;
         if (expected == ClusterGuard.Any || _name.Matches(expected))
         {
             return true;

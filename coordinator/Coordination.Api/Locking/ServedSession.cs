@@ -44,12 +44,14 @@ internal sealed class ServedSession(LocalPartition home, ClusterMembers members,
         return Describe(token);
     }
 
-    private static IEnumerable<string> GetUrls(ClusterMember member) => member.IsLearner ? [] : member.EndpointUrls;
+    private static IEnumerable<SessionMember> ListServing(IEnumerable<ClusterMember> members) => members
+        .Where(static member => !member.IsLearner && member.EndpointUrls.Any())
+        .Select(static member => new SessionMember { Id = $"{member.Id:x}", ClientUrls = { member.EndpointUrls } });
 
     private bool HaveMembersChanged()
     {
         var current = members.All;
-        if (current != _members && _members?.SelectMany(GetUrls).SequenceEqual(current.SelectMany(GetUrls)) == true)
+        if (current != _members && _members is not null && ListServing(_members).SequenceEqual(ListServing(current)))
         {
             _members = current;
         }
@@ -65,7 +67,7 @@ internal sealed class ServedSession(LocalPartition home, ClusterMembers members,
             Token = token ?? string.Empty,
             ClusterId = members.ClusterId,
             GrantsLeases = true,
-            Members = { _members.Select(GetUrls).Where(Enumerable.Any).Select(static urls => new SessionMember { ClientUrls = { urls } }) },
+            Members = { ListServing(_members) },
         };
     }
 }

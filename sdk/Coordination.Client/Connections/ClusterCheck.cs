@@ -14,9 +14,10 @@ internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onP
     /// <param name="named">The value in the response; null if the request failed, or the server names no cluster.</param>
     public string? Observe(string expected, string? named)
     {
-        var name = named?.Replace(ClusterGuard.NoLeader, "", StringComparison.Ordinal);
-        var cluster = name is null ? default(ClusterName?) : new ClusterName(name);
-        if (pin.Observe(address, cluster, hasLeader: name is not null && name == named))
+        var parts = named?.Replace(ClusterGuard.NoLeader, "", StringComparison.Ordinal).Split(ClusterGuard.Member);
+        var cluster = parts is null ? default(ClusterName?) : new ClusterName(parts[0]);
+        var hasLeader = named?.EndsWith(ClusterGuard.NoLeader, StringComparison.Ordinal) == false;
+        if (pin.Observe(address, cluster, hasLeader, parts is [_, var member] ? member : ""))
         {
             onPinned?.Invoke(address);
         }
@@ -25,6 +26,6 @@ internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onP
         return cluster is not { } found || own is null || found.Matches(own)
             ? null
             : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
-                + "After a restore, stop all old members. After undoing one, or restoring on other machines, restart this client.";
+                + "After a restore, stop all old members. If this server has replaced the cluster, restart this client.";
     }
 }

@@ -12,6 +12,9 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
     /// <summary>The value of a request that every cluster may serve.</summary>
     public const string Any = "any";
 
+    /// <summary>In a response, this follows the cluster's name and precedes the member's id.</summary>
+    public const string Member = ";member=";
+
     /// <summary>The end of the value in the response of a member without a leader.</summary>
     public const string NoLeader = ";no-leader";
 

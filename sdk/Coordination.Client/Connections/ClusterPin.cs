@@ -1,8 +1,8 @@
 namespace Coordination.Client;
 
 /// <summary>
-/// Decides which cluster a client belongs to. The client starts with the first cluster that responds with a leader. It changes clusters
-/// only after a restore or a wipe; <c>docs/reference/client.md</c> lists the conditions.
+/// Decides which cluster a client belongs to. The client starts with the first cluster that responds with a leader. It moves only to a
+/// cluster that responds in place of its members: one member for a later restore, and a majority for any other cluster.
 /// The Node and Python clients have the same rule. It uses no clock or network. Thread-safe.
 /// </summary>
 /// <param name="endpointCount">The number of distinct endpoints.</param>
@@ -10,31 +10,21 @@ internal sealed class ClusterPin(int endpointCount)
 {
     private readonly Lock _lock = new();
 
-    /// <summary>The endpoints at which the client's cluster has responded.</summary>
-    private readonly HashSet<Uri> _own = [];
-
-    /// <summary>The addresses of removed members. Another cluster at one of them is no successor.</summary>
-    private readonly HashSet<Uri> _left = [];
+    /// <summary>The id of the member that has responded at an endpoint, or advertises it. Null marks another cluster.</summary>
+    private readonly Dictionary<Uri, string?> _found = [];
 
     /// <summary>The members of the replaced cluster, until its successor has as many. A recovery can take several attempts.</summary>
-    private readonly HashSet<Uri> _former = [];
+    private readonly Dictionary<Uri, string?> _former = [];
 
-    /// <summary>The possible successors that have responded with a leader since, by endpoint.</summary>
-    private readonly Dictionary<Uri, (ClusterName? Cluster, bool IsRestore)> _replaced = [];
-
-    /// <summary>The clusters that have run beside the client's cluster, at other endpoints.</summary>
-    private readonly HashSet<ClusterName?> _foreign = [];
-
-    /// <summary>The cluster at each endpoint that was tried since the first replacement.</summary>
+    /// <summary>The cluster at each endpoint that was tried since a possible successor responded.</summary>
     private readonly Dictionary<Uri, ClusterName?> _tried = [];
-    private IReadOnlyList<Uri> _members = [];
+
+    /// <summary>The ids of the current members; null until a member has listed them.</summary>
+    private IReadOnlyList<string>? _members;
     private volatile string? _name;
     private volatile bool _isOn = true;
     private int _endpointCount = endpointCount;
     private ClusterName? _cluster;
-
-    /// <summary>The cluster that a wipe has replaced. It returns at <see cref="_former"/> if the wipe was an accident.</summary>
-    private ClusterName? _wiped;
 
     /// <summary>Gets the <see cref="ClusterName"/> of the client's cluster as text; null until it is known.</summary>
     public string? Name => _name;
@@ -48,21 +38,42 @@ internal sealed class ClusterPin(int endpointCount)
         lock (_lock)
         {
             (_endpointCount, _isOn) = (count, _isOn || count > 1);
-            EndSearchLocked();
+            _tried.Clear();
         }
     }
 
-    /// <summary>Called with the addresses of the current members.</summary>
-    public void SetMembers(IReadOnlyList<Uri> members)
+    /// <summary>Chooses a cluster by its id, unless one is chosen. The next response completes the name.</summary>
+    public void StartWith(string clusterId)
     {
         lock (_lock)
         {
-            _left.UnionWith(_members);
-            _left.ExceptWith(_members = members);
-            if (members.Count >= _former.Count)
+            _name = (_cluster ??= new ClusterName(clusterId)).Text;
+        }
+    }
+
+    /// <summary>Called with the ids of the current members. The endpoints of all other members no longer count.</summary>
+    /// <returns>Whether a member has joined whose endpoint is unknown. The client then asks its endpoints again.</returns>
+    public bool SetMembers(IReadOnlyList<string> members)
+    {
+        lock (_lock)
+        {
+            var isMissing = !members.Except(_members ?? members).All(_found.ContainsValue);
+            _members = members;
+            if (members.Count >= _former.Values.Distinct().Count())
             {
                 _former.Clear();
             }
+
+            return isMissing;
+        }
+    }
+
+    /// <summary>Records the endpoint that a member advertises.</summary>
+    public void Locate(string member, Uri endpoint)
+    {
+        lock (_lock)
+        {
+            _found[endpoint] = member;
         }
     }
 
@@ -70,85 +81,99 @@ internal sealed class ClusterPin(int endpointCount)
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="cluster">The cluster that responded; null if the request failed, or the server names no cluster.</param>
     /// <param name="hasLeader">Whether the member has a leader. One that is left over from before a restore has none.</param>
-    public bool Observe(Uri endpoint, ClusterName? cluster, bool hasLeader)
+    /// <param name="member">The id of the member that responded.</param>
+    public bool Observe(Uri endpoint, ClusterName? cluster, bool hasLeader, string member = "")
     {
         lock (_lock)
         {
-            var isRestore = cluster?.Restored > _cluster?.Restored;
-            var returns = cluster == _wiped && _former.Contains(endpoint);
-            var canSucceed = IsOwnLocked(endpoint) || returns || (isRestore && CanBeMemberLocked(endpoint));
             if (cluster is not null && cluster == _cluster)
             {
-                if (hasLeader && _replaced.Count > 0)
+                if (hasLeader && _tried.Count > 0)
                 {
-                    RejectSuccessorsLocked();
-                    EndSearchLocked();
+                    RejectOthersLocked();
                 }
 
-                _own.Add(endpoint);
-            }
-            else if (hasLeader && canSucceed && (IsOwnLocked(endpoint) || !_foreign.Contains(cluster)))
-            {
-                _replaced[endpoint] = (cluster, isRestore);
+                _found[endpoint] = member;
+                if (_tried.Count > 0)
+                {
+                    _tried[endpoint] = cluster;
+                }
+
+                return false;
             }
 
-            if (_replaced.Count > 0)
+            var isCandidate = hasLeader && CanBeMemberLocked(endpoint);
+            if (isCandidate || _tried.Count > 0)
             {
                 _tried[endpoint] = cluster;
             }
 
-            var keepsId = canSucceed && isRestore && cluster?.Id == _cluster?.Id;
-            var completesName = cluster != _cluster && cluster?.Matches(_name) == true && CanBeMemberLocked(endpoint);
-            if (!hasLeader || !(_cluster is null || keepsId || completesName || IsSuccessorLocked(endpoint, cluster)))
+            var isFirst = _cluster is null ? hasLeader : isCandidate && cluster?.Matches(_name) == true;
+            if (!isFirst)
             {
-                return false;
+                if (!isCandidate || !IsSuccessorLocked(endpoint, cluster))
+                {
+                    return false;
+                }
+
+                RetireMembersLocked();
             }
 
-            if (_cluster is not null && !completesName)
-            {
-                _former.UnionWith(_members);
-                (_members, _wiped) = ([], isRestore || returns ? null : _cluster);
-            }
-
-            (_cluster, _name) = (cluster, cluster?.ToString());
-            _own.Clear();
-            _own.Add(endpoint);
-            EndSearchLocked();
+            _found[endpoint] = member;
+            (_cluster, _name) = (cluster, cluster?.Text);
+            _tried.Clear();
             return true;
         }
     }
 
-    /// <summary>The client's cluster is alive. A restore at its addresses stays possible, because old members can stop late.</summary>
-    private void RejectSuccessorsLocked()
+    private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster)
     {
-        foreach (var (endpoint, (cluster, isRestore)) in _replaced)
+        // The counts distinguish an election in the client's cluster from a minority that was not restored.
+        var count = CountLocked(cluster);
+        var isPreferred = _tried.Count >= _endpointCount && count > CountLocked(_cluster);
+        return IsRestoreLocked(cluster)
+            ? isPreferred || cluster?.Id == _cluster?.Id
+            : isPreferred && IsMemberLocked(endpoint) && 2 * count > _found.Keys.Count(IsMemberLocked);
+    }
+
+    /// <summary>The client's cluster is alive. A restore in place of a member stays possible, because old members can stop late.</summary>
+    private void RejectOthersLocked()
+    {
+        foreach (var (endpoint, cluster) in _tried)
         {
-            if (!IsOwnLocked(endpoint))
+            if (cluster is not null && cluster != _cluster && !(IsRestoreLocked(cluster) && IsMemberLocked(endpoint)))
             {
-                _foreign.Add(cluster);
-            }
-            else if (!isRestore)
-            {
-                _own.Remove(endpoint);
+                _found[endpoint] = null;
+                _former.Remove(endpoint);
             }
         }
-    }
 
-    /// <summary>The counts distinguish an election in the client's cluster from a minority that was not restored.</summary>
-    private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster) =>
-        _replaced.ContainsKey(endpoint) && _tried.Count >= _endpointCount && CountLocked(cluster) > CountLocked(_cluster);
-
-    private bool IsOwnLocked(Uri endpoint) => _own.Contains(endpoint) && !_left.Contains(endpoint);
-
-    /// <summary>A restore at another address can be the test of a backup, for example on a retired machine.</summary>
-    private bool CanBeMemberLocked(Uri endpoint) =>
-        _members.Count + _former.Count == 0 || _members.Contains(endpoint) || _former.Contains(endpoint);
-
-    private int CountLocked(ClusterName? cluster) => _tried.Values.Count(found => found == cluster);
-
-    private void EndSearchLocked()
-    {
-        _replaced.Clear();
         _tried.Clear();
     }
+
+    private void RetireMembersLocked()
+    {
+        foreach (var endpoint in _found.Keys.Where(IsMemberLocked).ToList())
+        {
+            _former[endpoint] = _found[endpoint];
+        }
+
+        foreach (var endpoint in _found.Keys.ToList())
+        {
+            _found[endpoint] = null;
+        }
+
+        _members = null;
+    }
+
+    private bool IsRestoreLocked(ClusterName? cluster) => cluster?.Restored > _cluster?.Restored;
+
+    private bool IsMemberLocked(Uri endpoint) => _found.GetValueOrDefault(endpoint) is { } member && _members?.Contains(member) != false;
+
+    /// <summary>An endpoint that has never responded can belong to a member that the client has not found yet.</summary>
+    private bool CanBeMemberLocked(Uri endpoint) =>
+        IsMemberLocked(endpoint) || _former.ContainsKey(endpoint)
+        || (!_found.ContainsKey(endpoint) && _members?.All(_found.ContainsValue) != true);
+
+    private int CountLocked(ClusterName? cluster) => _tried.Count(tried => tried.Value == cluster && CanBeMemberLocked(tried.Key));
 }

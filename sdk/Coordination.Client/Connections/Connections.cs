@@ -55,6 +55,18 @@ internal sealed class Connections : IAsyncDisposable
 
     public LockStream Locks { get; }
 
+    /// <summary>Called with the members that an endpoint has listed. Returns the log entry for a change, or null.</summary>
+    public Action? LearnMembers(Uri source, ulong clusterId, IReadOnlyList<Protocol.V1.SessionMember> members)
+    {
+        var change = Members?.Learn(source, clusterId, members);
+        if (members.Count > 0)
+        {
+            Endpoints.SetMemberIds([.. members.Select(static member => member.Id)], source);
+        }
+
+        return change;
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Spares.DisposeAsync().ConfigureAwait(false);

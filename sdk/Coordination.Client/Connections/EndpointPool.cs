@@ -158,6 +158,15 @@ internal sealed class EndpointPool : IDisposable
         }
     }
 
+    /// <summary>Tells the <see cref="Pin"/> the ids of the members that an endpoint has listed.</summary>
+    public void SetMemberIds(IReadOnlyList<string> members, Uri source)
+    {
+        if (Pin.SetMembers(members) && Pin.IsOn)
+        {
+            IdentifyOthers(source);
+        }
+    }
+
     /// <summary>Replaces the discovered endpoints. Returns whether they have changed.</summary>
     /// <param name="members">The addresses of the members.</param>
     /// <param name="source">The endpoint that has listed them.</param>
@@ -177,19 +186,13 @@ internal sealed class EndpointPool : IDisposable
                 known.SetListed(members.Contains(address));
             }
 
-            Pin.SetMembers(members);
             if (used.SequenceEqual(_used))
             {
                 return false;
             }
 
             IReadOnlyList<Endpoint> all = [.. used.Select(static each => each.Endpoint)];
-            if (!Pin.IsOn)
-            {
-                // No response has named the cluster. The next one completes the name.
-                Pin.Observe(source, new ClusterName(cluster), hasLeader: true);
-            }
-
+            Pin.StartWith(cluster);
             Pin.SetEndpointCount(used.Length);
             (_first, _used, _all) = (Math.Max(0, Array.IndexOf(used, _used[_first])), used, all);
         }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Coordination.Protocol.V1;
 using Grpc.Core;
 
 namespace Coordination.Client;
@@ -35,29 +35,30 @@ internal sealed class MemberDiscovery : IAsyncDisposable
     /// <summary>Makes the members endpoints. Returns the log entry for a change, or null.</summary>
     /// <param name="source">The endpoint that has listed them.</param>
     /// <param name="clusterId">Their cluster.</param>
-    /// <param name="members">The client URLs of each member.</param>
-    public Action? Learn(Uri source, ulong clusterId, IEnumerable<IEnumerable<string>> members)
+    /// <param name="members">The members that serve clients.</param>
+    public Action? Learn(Uri source, ulong clusterId, IReadOnlyList<SessionMember> members)
     {
         var endpoints = _connections.Endpoints;
-        List<Uri[]> urls = [.. members.Select(static member => member.SelectMany(Parse).ToArray())];
         Uri? model;
         lock (_lock)
         {
-            model = _model ??= urls.SelectMany(static member => member).FirstOrDefault(endpoints.Seeds.Contains);
+            model = _model ??= members.SelectMany(ListUrls).FirstOrDefault(endpoints.Seeds.Contains);
         }
 
-        if (model is null || urls.Count == 0)
+        List<Uri> current = [];
+        foreach (var member in members)
         {
-            return null;
+            var address = ListUrls(member).FirstOrDefault(endpoints.Seeds.Contains)
+                ?? ListUrls(member).FirstOrDefault(url => url.Scheme == model?.Scheme && url.IsLoopback == model.IsLoopback);
+            if (address is not null)
+            {
+                current.Add(address);
+                endpoints.Pin.Locate(member.Id, address);
+            }
         }
 
-        Uri[] current =
-        [
-            .. urls.Select(member => member.FirstOrDefault(endpoints.Seeds.Contains)
-                ?? member.FirstOrDefault(url => url.Scheme == model.Scheme && url.IsLoopback == model.IsLoopback)).OfType<Uri>(),
-        ];
-        return endpoints.SetMembers(current, source, clusterId.ToString("x", CultureInfo.InvariantCulture))
-            ? () => _connections.Telemetry.EndpointsChanged(current)
+        return model is not null && members.Count > 0 && endpoints.SetMembers(current, source, $"{clusterId:x}")
+            ? () => _connections.Telemetry.EndpointsChanged([.. current])
             : null;
     }
 
@@ -83,7 +84,8 @@ internal sealed class MemberDiscovery : IAsyncDisposable
     public ValueTask DisposeAsync() => _refresher.DisposeAsync();
 
     /// <summary>Paths of sockets and wildcard addresses mean something only on the member's own machine.</summary>
-    private static IEnumerable<Uri> Parse(string url) => EndpointAddress.Read(url, hasTls: false, errors: [])
+    private static IEnumerable<Uri> ListUrls(SessionMember member) => member.ClientUrls
+        .SelectMany(static url => EndpointAddress.Read(url, hasTls: false, errors: []))
         .Where(static address => EndpointAddress.FindSocketFile(address) is null && address.Host is not ("0.0.0.0" or "[::]"));
 
     private async Task ReadAsync(CancellationToken cancellationToken)
@@ -98,8 +100,9 @@ internal sealed class MemberDiscovery : IAsyncDisposable
             var list = await call.ResponseAsync.ConfigureAwait(false);
             if ((await call.ResponseHeadersAsync.ConfigureAwait(false)).Get(ClusterGuard.Header) is not null)
             {
-                var members = list.Members.Where(static member => !member.IsLearner).Select(static member => member.ClientURLs);
-                Learn(endpoint.Address, list.Header.ClusterId, members)?.Invoke();
+                var members = list.Members.Where(static member => member is { IsLearner: false, ClientURLs.Count: > 0 })
+                    .Select(static member => new SessionMember { Id = $"{member.ID:x}", ClientUrls = { member.ClientURLs } });
+                _connections.LearnMembers(endpoint.Address, list.Header.ClusterId, [.. members])?.Invoke();
             }
         }
         catch (Exception failure) when (CallFailure.IsBrokenStream(failure))

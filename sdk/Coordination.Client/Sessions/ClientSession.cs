@@ -299,7 +299,7 @@ internal sealed class ClientSession : IThreadPoolWorkItem
                 Log(failure is { } status ? _context.NoteFailure(link.Address, status) : null);
                 break;
             case LearnMembers(var link, var state):
-                Log(_connections.Members?.Learn(link.Address, state.ClusterId, state.Members.Select(static member => member.ClientUrls)));
+                Log(_connections.LearnMembers(link.Address, state.ClusterId, state.Members));
                 break;
             case ReportSignIn(var link):
                 Log(() => _connections.Telemetry.TokenGot(link.Address));

@@ -40,5 +40,7 @@ public sealed class MemberDiscoveryTests
     private static string Describe(Endpoint endpoint) => endpoint.Address.GetLeftPart(UriPartial.Authority);
 
     private static void Learn(CoordinationClient client, string members) =>
-        client.Connections.Members!.Learn(client.Endpoints[0], clusterId: 42, members.Split(' ').Select(static urls => urls.Split(',')));
+        client.Connections.LearnMembers(
+            client.Endpoints[0], clusterId: 42,
+            [.. members.Split(' ').Select(static urls => new Protocol.V1.SessionMember { Id = urls, ClientUrls = { urls.Split(',') } })]);
 }

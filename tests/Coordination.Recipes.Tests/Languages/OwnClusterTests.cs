@@ -13,11 +13,12 @@ public sealed class OwnClusterTests
     public async Task Clients_skip_another_cluster_and_find_their_own_with_a_new_id()
     {
         await ClientPackages.PrepareAsync();
-        var (starts, isRestored) = (0, "false");
+        var starts = 0;
         await using var own = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--initial-cluster-token={++starts}"] };
-        await using var other = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--force-new-cluster={isRestored}"] };
+        await using var other = new ServerCluster(ServerCommand.Coordinator, 1);
+        await using var spare = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = static _ => ["--force-new-cluster"] };
         await own.StartAll(Cancelled);
-        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Url, other.Url], Timeout: 3), async workers =>
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Url, other.Url, spare.Url], Timeout: 3), async workers =>
         {
             await UntilServedAsync(workers);
             await other.StartAll(Cancelled);
@@ -30,11 +31,11 @@ public sealed class OwnClusterTests
             await own.Restart(0, Cancelled);
             await UntilServedAsync(workers);
 
-            // A restore can be on a machine on which the clients have never seen their cluster. This flag counts as one.
+            // A restore can be at an endpoint that has never responded. This flag counts as one.
             await own.Kill(0, Cancelled);
             await other.Kill(0, Cancelled);
-            isRestored = "true";
-            await other.Restart(0, Cancelled);
+            await CopyAsync(other, spare);
+            await spare.StartAll(Cancelled);
             await UntilServedAsync(workers);
         });
     }
@@ -87,14 +88,18 @@ public sealed class OwnClusterTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Clients_skip_a_restored_cluster_at_the_address_of_a_removed_member(bool hasSameId)
+    [InlineData(false, "127.0.0.1")]
+    [InlineData(true, "127.0.0.1")]
+    [InlineData(false, "localhost")]
+    public async Task Clients_skip_a_restored_cluster_at_the_address_of_a_removed_member(bool hasSameId, string host)
     {
         await ClientPackages.PrepareAsync();
         await using var own = new ServerCluster(ServerCommand.Coordinator, 2) { FlagsOf = static _ => ["--strict-reconfig-check=false"] };
         await own.StartAll(Cancelled);
-        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Urls[1], own.Url], Timeout: 3), async workers =>
+
+        // With a host name that the members do not advertise, the clients cannot discover them.
+        string[] urls = [.. own.Urls.Reverse().Select(url => url.Replace("127.0.0.1", host, StringComparison.Ordinal))];
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([.. urls], Timeout: 3), async workers =>
         {
             await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"before-{worker}")));
             using var remaining = new Client.Endpoint(new Uri(own.Url), new CoordinationClientOptions());

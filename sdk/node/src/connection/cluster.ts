@@ -1,6 +1,12 @@
 /** The header with the expected cluster in a request, and with the member's cluster in its response. */
 export const CLUSTER_HEADER = "coordination-cluster";
 
+/** A member that serves clients. Its id is in hexadecimal. */
+export interface Member {
+  id: string;
+  clientUrls: string[];
+}
+
 /** Returns the id in a cluster's name, and the time of its last restore or 0. */
 function parseName(name: string | undefined): { id: string; restored: number } {
   return { id: name?.split(";")[0] ?? "", restored: Number(name?.split(";restored=")[1]) || 0 };
@@ -10,13 +16,9 @@ function parseName(name: string | undefined): { id: string; restored: number } {
 export class ClusterPin {
   name: string | undefined;
   #endpointCount: number;
-  #members: string[] = [];
-  #wiped: string | undefined;
-  readonly #former = new Set<string>();
-  readonly #own = new Set<string>();
-  readonly #left = new Set<string>();
-  readonly #foreign = new Set<string | undefined>();
-  readonly #replaced = new Map<string, { cluster: string | undefined; isRestore: boolean }>();
+  #members: string[] | undefined;
+  readonly #found = new Map<string, string | undefined>();
+  readonly #former = new Map<string, string | undefined>();
   readonly #tried = new Map<string, string | undefined>();
 
   constructor(endpointCount: number) {
@@ -26,80 +28,98 @@ export class ClusterPin {
   /** Called when members were discovered, or have left. */
   setEndpointCount(count: number): void {
     this.#endpointCount = count;
-    this.#endSearch();
+    this.#tried.clear();
   }
 
-  /** Called with the addresses of the current members. Another cluster at the address of a removed one is no successor. */
-  setMembers(members: string[]): void {
-    this.#members.forEach((address) => this.#left.add(address));
-    members.forEach((address) => this.#left.delete(address));
+  /** Called with the ids of the current members. Returns whether a member has joined whose endpoint is unknown. */
+  setMembers(members: string[]): boolean {
+    const known = new Set([...(this.#members ?? members), ...this.#found.values()]);
     this.#members = members;
-    if (members.length >= this.#former.size) {
+    if (members.length >= new Set(this.#former.values()).size) {
       this.#former.clear();
     }
+
+    return members.some((member) => !known.has(member));
   }
 
-  /** Records the result of a request, and returns whether the name has changed. A failed request has no cluster. */
-  observe(endpoint: string, cluster: string | undefined, hasLeader: boolean): boolean {
-    const own = this.name;
-    const isRestore = parseName(cluster).restored > parseName(own).restored;
-    const canBeMember = this.#members.length + this.#former.size === 0 || this.#members.includes(endpoint) || this.#former.has(endpoint);
-    const returns = cluster === this.#wiped && this.#former.has(endpoint);
-    const canSucceed = this.#isOwn(endpoint) || returns || (isRestore && canBeMember);
-    if (cluster !== undefined && cluster === own) {
+  /** Records the endpoint that a member advertises. */
+  locate(member: string, endpoint: string): void {
+    this.#found.set(endpoint, member);
+  }
+
+  /** Records the result of a request. A failed request has no cluster. */
+  observe(endpoint: string, cluster: string | undefined, hasLeader: boolean, member = ""): void {
+    if (cluster !== undefined && cluster === this.name) {
       if (hasLeader) {
-        this.#rejectSuccessors();
-        this.#endSearch();
+        this.#rejectOthers();
       }
 
-      this.#own.add(endpoint);
-    } else if (hasLeader && canSucceed && (this.#isOwn(endpoint) || !this.#foreign.has(cluster))) {
-      this.#replaced.set(endpoint, { cluster, isRestore });
+      this.#found.set(endpoint, member);
+      if (this.#tried.size > 0) {
+        this.#tried.set(endpoint, cluster);
+      }
+
+      return;
     }
 
-    if (this.#replaced.size > 0) {
+    const isCandidate = hasLeader && this.#canBeMember(endpoint);
+    if (isCandidate || this.#tried.size > 0) {
       this.#tried.set(endpoint, cluster);
     }
 
-    const keepsId = canSucceed && isRestore && parseName(cluster).id === parseName(own).id;
-    if (!hasLeader || !(own === undefined || keepsId || this.#isSuccessor(endpoint, cluster))) {
-      return false;
-    }
-
-    if (own !== undefined) {
-      this.#members.forEach((address) => this.#former.add(address));
-      this.#members = [];
-      this.#wiped = isRestore || returns ? undefined : own;
-    }
-
-    this.name = cluster;
-    this.#own.clear();
-    this.#own.add(endpoint);
-    this.#endSearch();
-    return true;
-  }
-
-  #isOwn(endpoint: string): boolean {
-    return this.#own.has(endpoint) && !this.#left.has(endpoint);
-  }
-
-  #rejectSuccessors(): void {
-    for (const [endpoint, { cluster, isRestore }] of this.#replaced) {
-      if (!this.#isOwn(endpoint)) {
-        this.#foreign.add(cluster);
-      } else if (!isRestore) {
-        this.#own.delete(endpoint);
-      }
+    if (isCandidate && (this.name === undefined || this.#isSuccessor(endpoint, cluster))) {
+      this.#retireMembers();
+      this.#found.set(endpoint, member);
+      this.name = cluster;
+      this.#tried.clear();
     }
   }
 
   #isSuccessor(endpoint: string, cluster: string | undefined): boolean {
-    const count = (name: string | undefined) => [...this.#tried.values()].filter((found) => found === name).length;
-    return this.#replaced.has(endpoint) && this.#tried.size === this.#endpointCount && count(cluster) > count(this.name);
+    const count = this.#count(cluster);
+    const isPreferred = this.#tried.size >= this.#endpointCount && count > this.#count(this.name);
+    return this.#isRestore(cluster)
+      ? isPreferred || parseName(cluster).id === parseName(this.name).id
+      : isPreferred && this.#isMember(endpoint) && 2 * count > this.#listMemberEndpoints().length;
   }
 
-  #endSearch(): void {
-    this.#replaced.clear();
+  #rejectOthers(): void {
+    for (const [endpoint, cluster] of this.#tried) {
+      if (cluster !== undefined && cluster !== this.name && !(this.#isRestore(cluster) && this.#isMember(endpoint))) {
+        this.#found.set(endpoint, undefined);
+        this.#former.delete(endpoint);
+      }
+    }
+
     this.#tried.clear();
+  }
+
+  #retireMembers(): void {
+    this.#listMemberEndpoints().forEach((endpoint) => this.#former.set(endpoint, this.#found.get(endpoint)));
+    this.#found.forEach((_, endpoint) => this.#found.set(endpoint, undefined));
+    this.#members = undefined;
+  }
+
+  #isRestore(cluster: string | undefined): boolean {
+    return parseName(cluster).restored > parseName(this.name).restored;
+  }
+
+  #isMember(endpoint: string): boolean {
+    const member = this.#found.get(endpoint);
+    return member !== undefined && (this.#members?.includes(member) ?? true);
+  }
+
+  #listMemberEndpoints(): string[] {
+    return [...this.#found.keys()].filter((endpoint) => this.#isMember(endpoint));
+  }
+
+  #canBeMember(endpoint: string): boolean {
+    const found = new Set(this.#found.values());
+    const hasFoundAll = this.#members?.every((member) => found.has(member)) ?? false;
+    return this.#isMember(endpoint) || this.#former.has(endpoint) || (!this.#found.has(endpoint) && !hasFoundAll);
+  }
+
+  #count(cluster: string | undefined): number {
+    return [...this.#tried].filter(([endpoint, found]) => found === cluster && this.#canBeMember(endpoint)).length;
   }
 }

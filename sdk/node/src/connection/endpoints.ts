@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
 import type * as https from "node:https";
 import { unescape } from "node:querystring";
-import { CLUSTER_HEADER, ClusterPin } from "./cluster.js";
+import { CLUSTER_HEADER, ClusterPin, type Member } from "./cluster.js";
 
 export interface ConnectionOptions {
   /** The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. Commas separate several. */
@@ -63,17 +63,17 @@ export class Endpoints {
   }
 
   /** Adds the advertised members, unless the client is behind NAT or a balancer. */
-  learn(members: string[][]): void {
-    const advertised = members.map((urls) => urls.filter((url) => URL.canParse(url)).map((url) => toAddress(new URL(url))));
+  discover(members: Member[]): void {
+    const advertised = members.map(({ clientUrls }) => clientUrls.filter((url) => URL.canParse(url)).map((url) => toAddress(new URL(url))));
     const known = advertised.flat().find((address) => this.all.includes(address));
     if (known === undefined) {
       return;
     }
 
-    this.pin.setMembers(advertised.flat());
     const isReachable = (address: string) => address.split(":")[0] === known.split(":")[0] && isLoopback(address) === isLoopback(known);
-    const others = advertised.filter((urls) => !urls.some((address) => this.#configured.includes(address)));
-    const all = [...new Set([...this.#configured, ...others.flatMap((urls) => urls.find(isReachable) ?? [])])];
+    const addresses = advertised.map((urls) => urls.find((address) => this.#configured.includes(address)) ?? urls.find(isReachable));
+    addresses.forEach((address, index) => address && this.pin.locate(members[index]!.id, address));
+    const all = [...new Set([...this.#configured, ...addresses.flatMap((address) => address ?? [])])];
     if (all.join() !== this.all.join()) {
       this.all = all;
       this.pin.setEndpointCount(all.length);
@@ -83,11 +83,12 @@ export class Endpoints {
   /** Notes the cluster in a response. Returns the problem if it is not the one that the request expected. */
   checkCluster(address: string, expected: string | undefined, headers: IncomingHttpHeaders): string | undefined {
     const named = headers[CLUSTER_HEADER]?.toString();
-    const cluster = named?.replace(";no-leader", "");
-    this.pin.observe(address, cluster, cluster !== undefined && cluster === named);
+    const [cluster, member] = named?.replace(";no-leader", "").split(";member=") ?? [];
+    this.pin.observe(address, cluster, named?.endsWith(";no-leader") === false, member);
     const own = expected ?? this.pin.name;
     return cluster !== undefined && own !== undefined && cluster !== own
-      ? `it belongs to cluster ${cluster}, but this client uses cluster ${own}; list the endpoints of one cluster only`
+      ? `it belongs to cluster ${cluster}, but this client uses cluster ${own}; list the endpoints of one cluster only, ` +
+          "or restart this client if that cluster has replaced its own"
       : undefined;
   }
 }

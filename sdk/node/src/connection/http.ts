@@ -3,7 +3,7 @@ import * as https from "node:https";
 import { CoordinationError, hasStatus, ignore, RefusedError, UnavailableError } from "../errors.js";
 import { onAbort, Semaphore } from "../signals.js";
 import { after, backoffMs, checkMs, now, pause } from "../time.js";
-import { CLUSTER_HEADER } from "./cluster.js";
+import { CLUSTER_HEADER, type Member } from "./cluster.js";
 import { type ConnectionOptions, Endpoints } from "./endpoints.js";
 
 export const CALLS_MAX = 4;
@@ -162,12 +162,24 @@ export class Http {
     return { "content-type": "application/json", [CLUSTER_HEADER]: cluster, ...(basic && { authorization: `Basic ${basic}` }) };
   }
 
+  /** Called with the members that an endpoint has listed. */
+  learnMembers(source: string, members: Member[]): void {
+    this.endpoints.discover(members);
+    if (members.length > 0 && this.endpoints.pin.setMembers(members.map((member) => member.id))) {
+      this.#identifyOthers(source);
+    }
+  }
+
+  /** Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore. */
+  #identifyOthers(known: string): void {
+    this.endpoints.all.filter((other) => other !== known).forEach((other) => this.exchange(other, IDENTIFY).catch(ignore));
+  }
+
   #checkCluster(address: string, expected: string | undefined, headers: http.IncomingHttpHeaders, request: Request): void {
     const known = this.endpoints.pin.name;
     const problem = this.endpoints.checkCluster(address, expected, headers);
     if (this.endpoints.pin.name !== known) {
-      // Find the cluster's other endpoints while it is alive. This one may not return after a restore.
-      this.endpoints.all.filter((other) => other !== address).forEach((other) => this.exchange(other, IDENTIFY).catch(ignore));
+      this.#identifyOthers(address);
     }
 
     if (problem && request === IDENTIFY) {

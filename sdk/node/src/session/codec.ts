@@ -21,7 +21,7 @@ const { root } = parse(`
   message Confirm { int64 operation = 1; }
   message Response { repeated Event events = 1; State session = 2; End end = 3; }
   message State { string token = 1; repeated Member members = 3; bool grants_leases = 4; }
-  message Member { repeated string client_urls = 1; }
+  message Member { repeated string client_urls = 1; string id = 2; }
   message End { int32 code = 1; string message = 2; }
   message Event {
     int64 number = 1; int32 kind = 2; int64 fencing_token = 3; bool is_delayed = 4; int32 code = 5; string message = 6; int64 revision = 7;
@@ -33,7 +33,7 @@ type Integers = Record<"number" | "fencingToken" | "revision" | "leaseId" | "ttl
 
 interface Decoded {
   events: (Status & Integers & { kind: Kind; isDelayed: boolean })[];
-  session: { token: string; members: { clientUrls: string[] }[]; grantsLeases: boolean } | null;
+  session: { token: string; members: { id: string; clientUrls: string[] }[]; grantsLeases: boolean } | null;
   end: Status | null;
 }
 
@@ -74,7 +74,7 @@ export function decode(bytes: Uint8Array): Response {
       clusterId: toBigInt(event.clusterId),
     })),
     session: session
-      ? { token: session.token, members: session.members.map((member) => member.clientUrls), grantsLeases: session.grantsLeases }
+      ? { token: session.token, members: session.members, grantsLeases: session.grantsLeases }
       : undefined,
     end: end ? { code: end.code || UNAVAILABLE, message: end.message } : undefined,
   };

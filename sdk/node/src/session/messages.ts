@@ -1,4 +1,5 @@
 // The messages of lock_streams.proto that this client uses, and the meaning of their statuses.
+import type { Member } from "../connection/cluster.js";
 import { RefusedError } from "../errors.js";
 
 export enum Kind { Failed, Queued, Granted, Busy, Lost, Released, Renewed, Registered, Changed, Confirmed }
@@ -47,7 +48,7 @@ export interface Event {
 
 export interface Response {
   events: Event[];
-  session?: { token: string; members: string[][]; grantsLeases: boolean };
+  session?: { token: string; members: Member[]; grantsLeases: boolean };
   end?: Status;
 }
 

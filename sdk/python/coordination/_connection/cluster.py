@@ -14,60 +14,71 @@ class ClusterPin:
     def __init__(self, endpoint_count: int) -> None:
         self.name: str | None = None
         self._endpoint_count = endpoint_count
-        self._own: set[object] = set()
-        self._members: set[object] = set()
-        self._left: set[object] = set()
-        self._former: set[object] = set()
-        self._wiped: str | None = None
-        self._foreign: set[str | None] = set()
-        self._replaced: dict[object, tuple[str | None, bool]] = {}
-        self._tried: dict[object, str | None] = {}
+        self._members: list[str] | None = None
+        self._found: dict[str, str | None] = {}
+        self._former: dict[str, str | None] = {}
+        self._tried: dict[str, str | None] = {}
 
     def set_endpoint_count(self, count: int) -> None:
         """Called when members were discovered, or have left."""
-        self._endpoint_count, self._replaced, self._tried = count, {}, {}
+        self._endpoint_count, self._tried = count, {}
 
-    def set_members(self, members: set[object]) -> None:
-        """Called with the addresses of the current members. Another cluster at the address of a removed one is no successor."""
-        self._left, self._members = (self._left | self._members) - members, members
-        if len(members) >= len(self._former):
-            self._former = set()
+    def set_members(self, members: list[str]) -> bool:
+        """Called with the ids of the current members. Returns whether a member has joined whose endpoint is unknown."""
+        known = {*(self._members or members), *self._found.values()}
+        self._members = members
+        if len(members) >= len(set(self._former.values())):
+            self._former = {}
+        return not known.issuperset(members)
 
-    def observe(self, endpoint: object, cluster: str | None, has_leader: bool) -> bool:
-        """Records the result of a request, and returns whether the name has changed. A failed request has no cluster."""
-        own = self.name
-        is_restore = _parse_name(cluster)[1] > _parse_name(own)[1]
-        can_be_member = not (self._members or self._former) or endpoint in self._members or endpoint in self._former
-        returns = cluster == self._wiped and endpoint in self._former
-        can_succeed = self._is_own(endpoint) or returns or (is_restore and can_be_member)
-        if cluster is not None and cluster == own:
+    def locate(self, member: str, endpoint: str) -> None:
+        """Records the endpoint that a member advertises."""
+        self._found[endpoint] = member
+
+    def observe(self, endpoint: str, cluster: str | None, has_leader: bool, member: str = "") -> None:
+        """Records the result of a request. A failed request has no cluster."""
+        if cluster is not None and cluster == self.name:
             if has_leader:
-                self._reject_successors()
-            self._own.add(endpoint)
-        elif has_leader and can_succeed and (self._is_own(endpoint) or cluster not in self._foreign):
-            self._replaced[endpoint] = (cluster, is_restore)
-        if self._replaced:
+                self._reject_others()
+            self._found[endpoint] = member
+            if self._tried:
+                self._tried[endpoint] = cluster
+            return
+        is_candidate = has_leader and self._can_be_member(endpoint)
+        if is_candidate or self._tried:
             self._tried[endpoint] = cluster
-        keeps_id = can_succeed and is_restore and _parse_name(cluster)[0] == _parse_name(own)[0]
-        if not has_leader or not (own is None or keeps_id or self._is_successor(endpoint, cluster)):
-            return False
-        if own is not None:
-            self._former, self._members = self._former | self._members, set()
-            self._wiped = None if is_restore or returns else own
-        self.name, self._own, self._replaced, self._tried = cluster, {endpoint}, {}, {}
-        return True
+        if is_candidate and (self.name is None or self._is_successor(endpoint, cluster)):
+            self._former |= {known: self._found[known] for known in self._list_member_endpoints()}
+            self._found = {**dict.fromkeys(self._found), endpoint: member}
+            self.name, self._members, self._tried = cluster, None, {}
 
-    def _is_own(self, endpoint: object) -> bool:
-        return endpoint in self._own and endpoint not in self._left
+    def _is_successor(self, endpoint: str, cluster: str | None) -> bool:
+        count = self._count(cluster)
+        is_preferred = len(self._tried) >= self._endpoint_count and count > self._count(self.name)
+        if self._is_restore(cluster):
+            return is_preferred or _parse_name(cluster)[0] == _parse_name(self.name)[0]
+        return is_preferred and self._is_member(endpoint) and 2 * count > len(self._list_member_endpoints())
 
-    def _reject_successors(self) -> None:
-        for endpoint, (cluster, is_restore) in self._replaced.items():
-            if not self._is_own(endpoint):
-                self._foreign.add(cluster)
-            elif not is_restore:
-                self._own.remove(endpoint)
-        self._replaced, self._tried = {}, {}
+    def _reject_others(self) -> None:
+        for endpoint, cluster in self._tried.items():
+            if cluster not in (None, self.name) and not (self._is_restore(cluster) and self._is_member(endpoint)):
+                self._found[endpoint] = None
+                self._former.pop(endpoint, None)
+        self._tried = {}
 
-    def _is_successor(self, endpoint: object, cluster: str | None) -> bool:
-        found = list(self._tried.values())
-        return endpoint in self._replaced and len(found) == self._endpoint_count and found.count(cluster) > found.count(self.name)
+    def _is_restore(self, cluster: str | None) -> bool:
+        return _parse_name(cluster)[1] > _parse_name(self.name)[1]
+
+    def _is_member(self, endpoint: str) -> bool:
+        member = self._found.get(endpoint)
+        return member is not None and (self._members is None or member in self._members)
+
+    def _list_member_endpoints(self) -> list[str]:
+        return list(filter(self._is_member, self._found))
+
+    def _can_be_member(self, endpoint: str) -> bool:
+        has_found_all = self._members is not None and set(self._members) <= set(self._found.values())
+        return self._is_member(endpoint) or endpoint in self._former or (endpoint not in self._found and not has_found_all)
+
+    def _count(self, cluster: str | None) -> int:
+        return sum(found == cluster and self._can_be_member(endpoint) for endpoint, found in self._tried.items())

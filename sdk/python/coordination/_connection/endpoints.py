@@ -41,29 +41,31 @@ class Endpoints:
         if self.current == address:
             self.current = self.all[(self.all.index(address) + 1) % len(self.all) if address in self.all else 0]
 
-    def learn(self, members: Sequence[Sequence[str]]) -> None:
+    def discover(self, members: Mapping[str, Sequence[str]]) -> None:
         """Adds the advertised members, unless the client is behind NAT or a balancer."""
-        advertised = [[_to_address(url) for url in urls if url.startswith("http")] for urls in members]
-        known = next((address for urls in advertised for address in urls if address in self.all), None)
+        advertised = {member: [_to_address(url) for url in urls if url.startswith("http")] for member, urls in members.items()}
+        known = next((address for urls in advertised.values() for address in urls if address in self.all), None)
         if known is None:
             return
-        self.pin.set_members({address for urls in advertised for address in urls})
         found = list(self._configured)
-        for urls in advertised:
-            if not any(address in found for address in urls):
-                found += [address for address in urls if _classify(address) == _classify(known)][:1]
+        for member, urls in advertised.items():
+            usable = [url for url in urls if url in self._configured] or [url for url in urls if _classify(url) == _classify(known)]
+            if usable:
+                self.pin.locate(member, usable[0])
+                found += [] if usable[0] in found else usable[:1]
         if found != self.all:
             self.all = found
             self.pin.set_endpoint_count(len(found))
 
     def check_cluster(self, address: str, expected: str | None, headers: Mapping[str, str]) -> str | None:
         """Notes the cluster in a response. Returns the problem if it is not the one that the request expected."""
-        named = headers.get(CLUSTER_HEADER)
-        cluster = named.removesuffix(";no-leader") if named else None
-        self.pin.observe(address, cluster, cluster is not None and cluster == named)
+        named = headers.get(CLUSTER_HEADER, "")
+        cluster, _, member = named.removesuffix(";no-leader").partition(";member=")
+        self.pin.observe(address, cluster or None, bool(named) and not named.endswith(";no-leader"), member)
         own = expected or self.pin.name
         if cluster and own and cluster != own:
-            return f"it belongs to cluster {cluster}, but this client uses cluster {own}; list the endpoints of one cluster only"
+            advice = "list the endpoints of one cluster only, or restart this client if that cluster has replaced its own"
+            return f"it belongs to cluster {cluster}, but this client uses cluster {own}; {advice}"
         return None
 
 

@@ -3,7 +3,7 @@ import base64
 import json
 import math
 import re
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar
 from urllib.parse import quote
@@ -115,6 +115,12 @@ class Http:
                 self.endpoints.pin.observe(address, None, False)
             raise UnavailableError(f"{address} is unavailable: {str(error) or 'no response in time'}") from error
 
+    def learn_members(self, source: str, members: Mapping[str, Sequence[str]]) -> None:
+        """Called with the client URLs of each member that an endpoint has listed."""
+        self.endpoints.discover(members)
+        if self.endpoints.pin.set_members(list(members)):
+            self._identify_others(source)
+
     def leave(self, address: str) -> None:
         self.endpoints.leave(address)
         self.on_leave(address)
@@ -129,13 +135,16 @@ class Http:
             headers["Authorization"] = "Basic " + base64.b64encode(":".join(credentials.values()).encode()).decode()
         return headers
 
+    def _identify_others(self, known: str) -> None:
+        """Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore."""
+        for other in set(self.endpoints.all) - {known}:
+            spawn(self.exchange(other, IDENTIFY))
+
     def _check_cluster(self, address: str, expected: str | None, request: Request, response: aiohttp.ClientResponse) -> None:
         known = self.endpoints.pin.name
         problem = self.endpoints.check_cluster(address, expected, response.headers)
         if self.endpoints.pin.name != known:
-            # Find the cluster's other endpoints while it is alive. This one may not return after a restore.
-            for other in set(self.endpoints.all) - {address}:
-                spawn(self.exchange(other, IDENTIFY))
+            self._identify_others(address)
         if problem and request is IDENTIFY:
             log.warning("%s is not used: %s", address, problem)
         if problem:

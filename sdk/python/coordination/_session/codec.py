@@ -21,7 +21,7 @@ _MESSAGES = {
     "Confirm": "int64 operation 1",
     "Response": "repeated Event events 1, State session 2, End end 3",
     "State": "string token 1, repeated Member members 3, bool grants_leases 4",
-    "Member": "repeated string client_urls 1",
+    "Member": "repeated string client_urls 1, string id 2",
     "End": "int32 code 1, string message 2",
     "Event": "int64 number 1, int32 kind 2, int64 fencing_token 3, bool is_delayed 4, int32 code 5, string message 6, int64 revision 7,"
              "int64 lease_id 8, int64 ttl 9, uint64 cluster_id 10",
@@ -67,4 +67,4 @@ def decode(data: bytes) -> Response:
     ]
     end = Status(message.end.code or UNAVAILABLE, message.end.message) if message.HasField("end") else None
     state = message.session
-    return Response(events, state.token, [list(member.client_urls) for member in state.members], end, state.grants_leases)
+    return Response(events, state.token, {member.id: list(member.client_urls) for member in state.members}, end, state.grants_leases)

@@ -1,7 +1,7 @@
 """The messages of lock_streams.proto that this client uses, and the meaning of their statuses."""
 
 import enum
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol, TypedDict
 
@@ -99,7 +99,7 @@ class Event:
 class Response:
     events: Sequence[Event] = ()
     token: str = ""
-    members: Sequence[Sequence[str]] = ()
+    members: Mapping[str, Sequence[str]] | None = None
     end: Status | None = None
     grants_leases: bool = False
 
