@@ -112,6 +112,7 @@ internal sealed class LockStreamServer
         var report = _operations.Report(number, Kind.Renewed);
         (report.LeaseId, report.Ttl) = (response.ID, response.TTL);
         (report.Revision, report.ClusterId) = (response.Header.Revision, response.Header.ClusterId);
+        report.RaftTerm = response.Header.RaftTerm;
     }
 
     public void OnRenewalFailure(long number, Status status)

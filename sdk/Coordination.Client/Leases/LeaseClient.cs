@@ -196,7 +196,7 @@ public sealed class LeaseClient
         var (grant, sentAt, header) = await GrantToSessionAsync(timeToLive, cancellationToken).ConfigureAwait(false);
         _keeper.Crashes.Add(grant.Id);
         var lease = new KeptLease(grant.Id, grant.TimeToLive, sentAt, _keeper.Time);
-        lease.UpdateStore(header?.ClusterId ?? 0, header?.Revision ?? 0);
+        lease.UpdateStore(header?.ClusterId ?? 0, header?.Revision ?? 0, header?.RaftTerm ?? 0);
         var session = new LeaseSession(this, _keeper, scope, lease) { RequestedTimeToLive = timeToLive };
         _keeper.Add(lease);
         _keeper.Telemetry.Instruments.Sessions.Add(1);

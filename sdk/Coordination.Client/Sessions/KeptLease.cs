@@ -17,6 +17,7 @@ internal sealed class KeptLease(LeaseId id, TimeSpan timeToLive, long grantedAt,
     private TimeSpan _validFor = timeToLive * ValidShare;
     private LeaseLossCause _cause;
     private ulong _clusterId;
+    private ulong _term;
     private long _revision;
 
     public LeaseId Id => id;
@@ -88,17 +89,18 @@ internal sealed class KeptLease(LeaseId id, TimeSpan timeToLive, long grantedAt,
 
     /// <summary>
     /// Notes the store of a grant or renewal. Returns true if it was restored since the last one: it has another id, or has skipped
-    /// revisions. A lower revision means nothing, because members can lag.
+    /// revisions in another term. Joining a partition also skips revisions. A lower revision means nothing, because members can lag.
     /// </summary>
-    public bool UpdateStore(ulong clusterId, long revision)
+    public bool UpdateStore(ulong clusterId, long revision, ulong term)
     {
         if (revision <= 0)
         {
             return false;
         }
 
-        var isRestored = _revision > 0 && (clusterId != _clusterId || RevisionLeap.IsLeap(revision - _revision, timeToLive));
-        (_clusterId, _revision) = (clusterId, isRestored ? revision : Math.Max(_revision, revision));
+        var hasLeapt = (term == 0 || term != _term) && RevisionLeap.IsLeap(revision - _revision, timeToLive);
+        var isRestored = _revision > 0 && (clusterId != _clusterId || hasLeapt);
+        (_clusterId, _term, _revision) = (clusterId, term, isRestored ? revision : Math.Max(_revision, revision));
         return isRestored;
     }
 

@@ -136,7 +136,7 @@ internal sealed class RenewalSchedule(TimeProvider time, TimeSpan answerMax)
             lease.DueAt = After(time.GetTimestamp(), isDenied ? DeniedPause : FailedPause);
             lease.LateAt = isDenied ? null : lease.LateAt;
         }
-        else if (result.Ttl <= 0 || (lease.UpdateStore(result.ClusterId, result.Revision) && lease.HasChangingKeys))
+        else if (result.Ttl <= 0 || (lease.UpdateStore(result.ClusterId, result.Revision, result.RaftTerm) && lease.HasChangingKeys))
         {
             lease.End(result.Ttl <= 0 ? LeaseLossCause.GoneAtServer : LeaseLossCause.StoreRestored);
             lease.DueAt = long.MinValue;

@@ -25,11 +25,11 @@ const { root } = parse(`
   message End { int32 code = 1; string message = 2; }
   message Event {
     int64 number = 1; int32 kind = 2; int64 fencing_token = 3; bool is_delayed = 4; int32 code = 5; string message = 6; int64 revision = 7;
-    int64 lease_id = 8; int64 ttl = 9; uint64 cluster_id = 10;
+    int64 lease_id = 8; int64 ttl = 9; uint64 cluster_id = 10; uint64 raft_term = 11;
   }`);
 const [requests, responses] = [root.lookupType("Request"), root.lookupType("Response")];
 
-type Integers = Record<"number" | "fencingToken" | "revision" | "leaseId" | "ttl" | "clusterId", Long | number>;
+type Integers = Record<"number" | "fencingToken" | "revision" | "leaseId" | "ttl" | "clusterId" | "raftTerm", Long | number>;
 
 interface Decoded {
   events: (Status & Integers & { kind: Kind; isDelayed: boolean })[];
@@ -72,6 +72,7 @@ export function decode(bytes: Uint8Array): Response {
       leaseId: toBigInt(event.leaseId),
       ttl: toNumber(event.ttl),
       clusterId: toBigInt(event.clusterId),
+      raftTerm: toNumber(event.raftTerm),
     })),
     session: session
       ? { token: session.token, members: session.members, grantsLeases: session.grantsLeases }

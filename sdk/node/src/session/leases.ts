@@ -30,7 +30,7 @@ export class Lease {
   lateLinks = 0;
   /** Whether it has had keys that were deleted. A restore can bring those back, and so ends the lease. */
   isReused = false;
-  store: { clusterId: bigint | undefined; revision: number } | undefined;
+  store: { clusterId: bigint | undefined; raftTerm: number | undefined; revision: number } | undefined;
   onEnd: (() => void) | undefined;
 
   constructor(readonly id: bigint, readonly ttlMs: number, sentAt: number) {
@@ -126,12 +126,18 @@ export class Renewals {
 }
 
 /** Returns whether the store was restored since the last renewal. A lower revision means nothing, because members can lag. */
-function updateStore(lease: Lease, { clusterId, revision }: Event): boolean {
+function updateStore(lease: Lease, { clusterId, raftTerm, revision }: Event): boolean {
   const known = lease.store;
   if (!revision) {
     return false;
   }
 
-  lease.store = { clusterId, revision: Math.max(revision, known?.revision ?? 0) };
-  return known !== undefined && (clusterId !== known.clusterId || revision - known.revision > lease.ttlMs * REVISIONS_PER_MS_MAX);
+  lease.store = { clusterId, raftTerm, revision: Math.max(revision, known?.revision ?? 0) };
+  if (known === undefined) {
+    return false;
+  }
+
+  // Joining a partition also skips revisions, but keeps the term.
+  const isSameTerm = !!raftTerm && raftTerm === known.raftTerm;
+  return clusterId !== known.clusterId || (!isSameTerm && revision - known.revision > lease.ttlMs * REVISIONS_PER_MS_MAX);
 }

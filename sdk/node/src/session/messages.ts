@@ -44,6 +44,7 @@ export interface Event {
   leaseId?: bigint;
   ttl?: number;
   clusterId?: bigint;
+  raftTerm?: number;
 }
 
 export interface Response {

@@ -24,7 +24,7 @@ _MESSAGES = {
     "Member": "repeated string client_urls 1, string id 2",
     "End": "int32 code 1, string message 2",
     "Event": "int64 number 1, int32 kind 2, int64 fencing_token 3, bool is_delayed 4, int32 code 5, string message 6, int64 revision 7,"
-             "int64 lease_id 8, int64 ttl 9, uint64 cluster_id 10",
+             "int64 lease_id 8, int64 ttl 9, uint64 cluster_id 10, uint64 raft_term 11",
 }
 
 
@@ -62,7 +62,7 @@ def decode(data: bytes) -> Response:
     events = [
         Event(
             one.number, one.kind, one.fencing_token, one.is_delayed, Status(one.code, one.message) if one.kind == Kind.FAILED else None,
-            one.revision, one.ttl, one.cluster_id, one.lease_id)
+            one.revision, one.ttl, one.cluster_id, one.lease_id, one.raft_term)
         for one in message.events
     ]
     end = Status(message.end.code or UNAVAILABLE, message.end.message) if message.HasField("end") else None

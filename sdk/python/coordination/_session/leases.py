@@ -49,7 +49,7 @@ class Lease:
         #: Whether it has had keys that were deleted. A restore can bring those back, and so ends the lease.
         self.is_reused = False
         self.on_end: Callable[[], None] | None = None
-        self._cluster_id = self._revision = 0
+        self._cluster_id = self._term = self._revision = 0
 
     def remaining(self, now: float) -> float:
         """Any thread can call this."""
@@ -63,9 +63,11 @@ class Lease:
         """Returns whether the store was restored since the last renewal. A lower revision means nothing, because members can lag."""
         if not event.revision:
             return False
-        is_leap = event.revision - self._revision > self.ttl * _REVISIONS_PER_SECOND_MAX
+        # Joining a partition also skips revisions, but keeps the term.
+        is_same_term = event.raft_term == self._term != 0
+        is_leap = not is_same_term and event.revision - self._revision > self.ttl * _REVISIONS_PER_SECOND_MAX
         is_restored = self._revision > 0 and (event.cluster_id != self._cluster_id or is_leap)
-        self._cluster_id, self._revision = event.cluster_id, max(self._revision, event.revision)
+        self._cluster_id, self._term, self._revision = event.cluster_id, event.raft_term, max(self._revision, event.revision)
         return is_restored
 
 

@@ -93,6 +93,7 @@ class Event:
     ttl: float = 0
     cluster_id: int = 0
     lease_id: int = 0
+    raft_term: int = 0
 
 
 @dataclass
