@@ -170,10 +170,9 @@ internal sealed class ClusterPin(int endpointCount)
 
     private bool IsMemberLocked(Uri endpoint) => _found.GetValueOrDefault(endpoint) is { } member && _members?.Contains(member) != false;
 
-    /// <summary>An endpoint that has never responded can belong to a member that the client has not found yet.</summary>
+    /// <summary>Only a client without a list of members trusts an endpoint that has never responded. It holds no lock.</summary>
     private bool CanBeMemberLocked(Uri endpoint) =>
-        IsMemberLocked(endpoint) || _former.ContainsKey(endpoint)
-        || (!_found.ContainsKey(endpoint) && _members?.All(_found.ContainsValue) != true);
+        IsMemberLocked(endpoint) || _former.ContainsKey(endpoint) || (_members is null && !_found.ContainsKey(endpoint));
 
     private int CountLocked(ClusterName? cluster) => _tried.Count(tried => tried.Value == cluster && CanBeMemberLocked(tried.Key));
 }

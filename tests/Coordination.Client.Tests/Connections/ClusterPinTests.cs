@@ -48,7 +48,7 @@ public sealed class ClusterPinTests
     [InlineData("host names, and a new cluster at most removed members", "1X 2X 3X ~123 ~1 2Y 3Y 1- 2Y", "X")]
     [InlineData("host names, and a test restore at a removed member", "1X 2X 3X ~123 ~12 3Y5 1- 2- 3Y5", "X")]
     [InlineData("host names, and a test restore at an outdated address", "1X 2X ~12 3X5 1- 2- 3X5", "X")]
-    [InlineData("host names, and a restore on a member that was never seen", "1X 2X ~123 3Y5 1- 2- 3Y5", "Y5")]
+    [InlineData("host names, and a test restore while the only listed member restarts", "1X ~145 3Y5 1- 2- 3Y5", "X")]
     [InlineData("no list, and a new cluster at one member's address", "1X 2X 3X 3Y 1- 2- 3Y", "X")]
     [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1Y 2- 3Y", "Y")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)

@@ -114,9 +114,7 @@ export class ClusterPin {
   }
 
   #canBeMember(endpoint: string): boolean {
-    const found = new Set(this.#found.values());
-    const hasFoundAll = this.#members?.every((member) => found.has(member)) ?? false;
-    return this.#isMember(endpoint) || this.#former.has(endpoint) || (!this.#found.has(endpoint) && !hasFoundAll);
+    return this.#isMember(endpoint) || this.#former.has(endpoint) || (this.#members === undefined && !this.#found.has(endpoint));
   }
 
   #count(cluster: string | undefined): number {

@@ -77,8 +77,7 @@ class ClusterPin:
         return list(filter(self._is_member, self._found))
 
     def _can_be_member(self, endpoint: str) -> bool:
-        has_found_all = self._members is not None and set(self._members) <= set(self._found.values())
-        return self._is_member(endpoint) or endpoint in self._former or (endpoint not in self._found and not has_found_all)
+        return self._is_member(endpoint) or endpoint in self._former or (self._members is None and endpoint not in self._found)
 
     def _count(self, cluster: str | None) -> int:
         return sum(found == cluster and self._can_be_member(endpoint) for endpoint, found in self._tried.items())
