@@ -6,6 +6,9 @@ namespace Coordination.Client;
 /// <param name="onPinned">Called when a response of the endpoint has changed that choice.</param>
 internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onPinned)
 {
+    /// <summary>The beginning of the error for another cluster.</summary>
+    public const string OtherCluster = "The server belongs to cluster";
+
     /// <summary>Gets the value of <see cref="ClusterGuard.Header"/> for the next request.</summary>
     public string Expected => pin.Name ?? ClusterGuard.Any;
 
@@ -25,7 +28,7 @@ internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onP
         var own = expected == ClusterGuard.Any ? pin.Name : expected;
         return cluster is not { } found || own is null || found.Matches(own)
             ? null
-            : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
+            : $"{OtherCluster} {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
                 + "After a restore, stop all old members. If this server has replaced the cluster, restart this client.";
     }
 }

@@ -254,7 +254,7 @@ internal sealed class EndpointPool : IDisposable
             }
 
             var backoff = Backoff.GetLimit(_backoffMin, _backoffMax, known.Failures);
-            var isFirstFailure = known.Fail(now, backoff);
+            var isFirstFailure = known.Fail(now, backoff, reason.Contains(ClusterCheck.OtherCluster, StringComparison.Ordinal));
 
             // The next call uses another endpoint, even after the back-off.
             _first = _used[_first] == known ? (_first + 1) % _used.Length : _first;

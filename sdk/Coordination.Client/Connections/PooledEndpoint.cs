@@ -5,6 +5,7 @@ internal sealed class PooledEndpoint(Endpoint endpoint)
 {
     private readonly EndpointOutage _outage = new();
     private bool _wasListed;
+    private bool _hadOtherCluster;
 
     public Endpoint Endpoint => endpoint;
 
@@ -30,11 +31,12 @@ internal sealed class PooledEndpoint(Endpoint endpoint)
         IsNear &= !HasLeft;
     }
 
-    /// <summary>Begins a back-off. Returns whether to log the failure.</summary>
-    public bool Fail(TimeSpan now, TimeSpan backoff)
+    /// <summary>Begins a back-off. Returns whether to log the failure. Another cluster is news, even after other failures.</summary>
+    public bool Fail(TimeSpan now, TimeSpan backoff, bool isOtherCluster)
     {
-        (Failures, AvoidedUntil) = (Failures + 1, now + backoff);
-        return _outage.Fail(now);
+        var isNews = isOtherCluster && !_hadOtherCluster;
+        (Failures, AvoidedUntil, _hadOtherCluster) = (Failures + 1, now + backoff, _hadOtherCluster || isOtherCluster);
+        return _outage.Fail(now) || isNews;
     }
 
     /// <summary>Ends the back-off. Returns the duration of the outage if it is to be logged.</summary>

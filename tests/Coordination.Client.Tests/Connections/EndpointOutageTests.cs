@@ -42,5 +42,15 @@ public sealed class EndpointOutageTests
         Assert.Equal(At(28), _outage.End(At(30)));
     }
 
+    [Fact]
+    public void Another_cluster_is_logged_once_during_an_outage()
+    {
+        using var endpoint = new Endpoint(new Uri("http://127.0.0.1:1"), new CoordinationClientOptions());
+        var pooled = new PooledEndpoint(endpoint);
+        bool[] areOtherCluster = [false, false, true, true];
+
+        Assert.Equal([true, false, true, false], areOtherCluster.Select(isOther => pooled.Fail(At(0), At(1), isOther)).ToList());
+    }
+
     private static TimeSpan At(int second) => TimeSpan.FromSeconds(second);
 }
