@@ -100,8 +100,10 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
         {
             throw new NodeStartException(
                 $"The cluster has not added this member ({reasons}). Check with 'coordctl doctor' that all members run, remove those that "
-                + "are lost, and start this one again."
-                + (options.Trust?.Pod is { } pod ? $" If all volumes are lost, delete the secret {pod.Secret}, and install again." : ""));
+                + "are lost, and start this one again. "
+                + (options.Trust?.Pod is { } pod
+                    ? $"If all volumes are lost, delete the secret {pod.Secret}, and install again."
+                    : "If the token names only lost members, create a new one with 'coordctl token create'."));
         }
     }
 
