@@ -76,6 +76,43 @@ public sealed class SuspectAddressTests(TestStore store) : IClassFixture<TestSto
         Assert.Equal(staysSuspect, !_suspects.IsEmpty);
     }
 
+    [Theory]
+    [InlineData("vm", "10.0.0.1", true, "web")]
+    [InlineData("10.0.0.1", "vm", true, "web")]
+    [InlineData("vm", "vm.example", true, "web")]
+    [InlineData("vm", "10.0.0.2", true, "")]
+    [InlineData("10.0.0.1", "vm", false, "web admin")]
+    [InlineData("vm", "10.0.0.1", false, "web admin")]
+    public void A_host_name_competes_at_its_IP_address(string host, string laterHost, bool areNew, string expected)
+    {
+        var later = Web with { Service = "admin", Address = laterHost, Lease = new LeaseId(2), Process = "q" };
+        ServiceInstance[] both = [Web with { Address = host }, later];
+        foreach (var instance in both)
+        {
+            _suspects.Update(instance.Service, [instance], areNew, TimeSpan.Zero);
+            _suspects.TakeLookups().ForEach(lookup => _suspects.Resolve(lookup, [IPAddress.Parse(Main.Host)], TimeSpan.Zero));
+        }
+
+        var suspects = both.Where(one => _suspects.Find(one.Service, Main with { Host = one.Address }) is not null);
+
+        Assert.Equal(expected, string.Join(' ', suspects.Select(static one => one.Service)));
+    }
+
+    [Fact]
+    public async Task The_guard_resolves_the_host_name_of_a_claim()
+    {
+        var guard = new AddressGuard((_, _) => Task.FromResult((10L, 15L, 1UL)), new FakeTimeProvider());
+        using var stop = new CancellationTokenSource();
+        var running = guard.RunAsync(stop.Token);
+        guard.Update("web", [Web with { Address = "127.0.0.1" }], areNew: true);
+
+        guard.Claim(Web with { Service = "admin", Address = "localhost", Lease = new LeaseId(2), Process = "q" });
+
+        await Eventually.Holds(() => guard.HasSuspects);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
     [Fact]
     public void An_edit_an_earlier_renewal_or_a_removal_proves_nothing_but_a_new_registration_does()
     {

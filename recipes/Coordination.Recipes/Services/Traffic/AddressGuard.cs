@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http;
 using System.Net.Sockets;
 
@@ -18,6 +19,8 @@ internal sealed class AddressGuard(
     /// <summary>Limits the load on the cluster when many instances crash at once. The other leases wait for their turn.</summary>
     private const int PolledMax = 64;
 
+    private const int ConcurrentLookups = 16;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(2);
 
@@ -26,6 +29,7 @@ internal sealed class AddressGuard(
     private readonly ChangeSignal _changed = new();
     private Dictionary<LeaseId, LeaseReading?> _readings = [];
     private volatile bool _hasSuspects;
+    private volatile bool _hasLookups;
 
     public bool HasSuspects => _hasSuspects;
 
@@ -80,8 +84,20 @@ internal sealed class AddressGuard(
         }
     }
 
-    /// <summary>Looks for proofs until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Looks for proofs, and resolves the host names of new registrations, until it is cancelled.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(FindProofsAsync(cancellationToken), ResolveHostsAsync(cancellationToken));
+
+    /// <summary>Reads the leases of the suspects once, and ends the suspicions that are over. One caller.</summary>
+    public async Task PollAsync()
+    {
+        var leases = GetLeases();
+        var next = await Task.WhenAll(leases.Select(one => PollAsync(one, _readings.GetValueOrDefault(one)))).ConfigureAwait(false);
+        _readings = leases.Zip(next).ToDictionary();
+        Change(_suspects.Expire);
+    }
+
+    private async Task FindProofsAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -91,13 +107,30 @@ internal sealed class AddressGuard(
         }
     }
 
-    /// <summary>Reads the leases of the suspects once, and ends the suspicions that are over. One caller.</summary>
-    public async Task PollAsync()
+    private async Task ResolveHostsAsync(CancellationToken cancellationToken)
     {
-        var leases = GetLeases();
-        var next = await Task.WhenAll(leases.Select(one => PollAsync(one, _readings.GetValueOrDefault(one)))).ConfigureAwait(false);
-        _readings = leases.Zip(next).ToDictionary();
-        Change(_suspects.Expire);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentLookups, CancellationToken = cancellationToken };
+        while (true)
+        {
+            await _changed.WaitUntilAsync(() => _hasLookups, cancellationToken).ConfigureAwait(false);
+            List<AddressClaim> claims = [];
+            Change(_ => claims = _suspects.TakeLookups());
+            await Parallel.ForEachAsync(claims.GroupBy(static claim => claim.Address.Host), options, ResolveAsync).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask ResolveAsync(IGrouping<string, AddressClaim> claims, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var hosts = await Dns.GetHostAddressesAsync(claims.Key, cancellationToken).WaitAsync(PollTimeout, time, cancellationToken)
+                .ConfigureAwait(false);
+            Change(now => claims.ToList().ForEach(claim => _suspects.Resolve(claim, hosts, now)));
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException or TimeoutException)
+        {
+            // The name is then only compared as text.
+        }
     }
 
     private (SuspicionCause Cause, bool MayWait)? FindSuspicion(string service, HostPort address)
@@ -164,7 +197,7 @@ internal sealed class AddressGuard(
         lock (_lock)
         {
             change(time.GetMonotonic());
-            _hasSuspects = !_suspects.IsEmpty;
+            (_hasSuspects, _hasLookups) = (!_suspects.IsEmpty, _suspects.HasLookups);
         }
 
         _changed.Raise();

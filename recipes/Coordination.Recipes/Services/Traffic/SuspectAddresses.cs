@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Coordination.Recipes;
 
 /// <summary>
@@ -13,11 +15,20 @@ internal sealed class SuspectAddresses
     /// <summary>After a false claim, claims are ignored for this multiple of its duration, so they cannot evict an instance.</summary>
     private const int ClaimPauseFactor = 10;
 
+    /// <summary>Limits the memory while DNS is down. Further host names are only compared as text.</summary>
+    private const int LookupsMax = 100_000;
+
     private readonly Dictionary<string, ILookup<HostPort, ServiceInstance>> _services = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<HostPort, Dictionary<string, Tenant>> _addresses = [];
     private readonly HashSet<Tenant> _suspects = [];
 
+    /// <summary>The tenants that are registered with a host name, by the IP addresses of that name.</summary>
+    private readonly Dictionary<HostPort, HashSet<Tenant>> _aliases = [];
+    private List<AddressClaim> _lookups = [];
+
     public bool IsEmpty => _suspects.Count == 0;
+
+    public bool HasLookups => _lookups.Count > 0;
 
     /// <summary>Gets the leases whose renewal would end a suspicion.</summary>
     public IEnumerable<LeaseId> Leases =>
@@ -62,12 +73,7 @@ internal sealed class SuspectAddresses
             {
                 Clear(tenant);
                 tenant.IgnoresClaimsUntil = TimeSpan.MinValue;
-                Claim(service, tenant.Address, areNew ? added : added.FindAll(HasLease), now);
-                if (!areNew)
-                {
-                    var others = _addresses[tenant.Address].Values.Where(other => other != tenant);
-                    Contest(tenant, [.. others.SelectMany(static other => other.Instances).Where(HasLease)], now);
-                }
+                Register(new AddressClaim(service, tenant.Address, areNew ? added : added.FindAll(HasLease), areNew), now);
             }
         }
     }
@@ -75,10 +81,29 @@ internal sealed class SuspectAddresses
     /// <summary>Records a new registration of a service that the caller does not use.</summary>
     public void Claim(ServiceInstance instance, TimeSpan now)
     {
-        foreach (var address in HostPort.AllOf(instance))
+        foreach (var address in HostPort.AllOf(instance).Where(address => _addresses.Keys.Any(used => used.Port == address.Port)))
         {
-            Claim(instance.Service, address, [instance], now);
+            Register(new AddressClaim(instance.Service, address, [instance], IsNew: true), now);
         }
+    }
+
+    /// <summary>Returns the new registrations with host names. The caller resolves them, and calls <see cref="Resolve"/>.</summary>
+    public List<AddressClaim> TakeLookups()
+    {
+        (var lookups, _lookups) = (_lookups, []);
+        return lookups;
+    }
+
+    /// <summary>Lets a registration with a host name compete with all others at the IP addresses of that name.</summary>
+    public void Resolve(AddressClaim lookup, IEnumerable<IPAddress> hosts, TimeSpan now)
+    {
+        HostPort[] addresses = [.. hosts.Select(host => lookup.Address with { Host = host.ToString() }).Distinct()];
+        if (FindTenant(lookup.Service, lookup.Address) is { } tenant)
+        {
+            SetAliases(tenant, addresses);
+        }
+
+        Array.ForEach(addresses, address => Claim(lookup, address, now));
     }
 
     /// <summary>Records that an address did not accept a connection.</summary>
@@ -104,14 +129,39 @@ internal sealed class SuspectAddresses
     private static bool IsSameProcess(ServiceInstance one, ServiceInstance other) =>
         one.Lease == other.Lease || (UniqueId.FindProcess(one) is { } process && process == UniqueId.FindProcess(other));
 
-    private void Claim(string service, HostPort address, List<ServiceInstance> claims, TimeSpan now)
+    private void Register(AddressClaim claim, TimeSpan now)
     {
-        foreach (var tenant in claims.Count > 0 && _addresses.TryGetValue(address, out var tenants) ? tenants.Values.AsEnumerable() : [])
+        Claim(claim, claim.Address, now);
+        if (_lookups.Count < LookupsMax && Uri.CheckHostName(claim.Address.Host) == UriHostNameType.Dns)
         {
-            if (tenant != FindTenant(service, address))
+            _lookups.Add(claim);
+        }
+    }
+
+    private void Claim(AddressClaim claim, HostPort address, TimeSpan now)
+    {
+        var rivals = (_addresses.GetValueOrDefault(address)?.Values.AsEnumerable() ?? []).Concat(_aliases.GetValueOrDefault(address) ?? [])
+            .Where(tenant => !tenant.Service.Equals(claim.Service, StringComparison.OrdinalIgnoreCase)).ToList();
+        rivals.ForEach(rival => Contest(rival, claim.Instances, now));
+        if (!claim.IsNew && FindTenant(claim.Service, claim.Address) is { } own)
+        {
+            Contest(own, [.. rivals.SelectMany(static rival => rival.Instances).Where(HasLease)], now);
+        }
+    }
+
+    private void SetAliases(Tenant tenant, HostPort[] aliases)
+    {
+        foreach (var alias in tenant.Aliases)
+        {
+            if (_aliases.TryGetValue(alias, out var tenants) && tenants.Remove(tenant) && tenants.Count == 0)
             {
-                Contest(tenant, claims, now);
+                _aliases.Remove(alias);
             }
+        }
+
+        foreach (var alias in tenant.Aliases = aliases)
+        {
+            (_aliases[alias] = _aliases.GetValueOrDefault(alias) ?? []).Add(tenant);
         }
     }
 
@@ -160,8 +210,14 @@ internal sealed class SuspectAddresses
 
     private void RemoveIfUnused(Tenant tenant)
     {
+        if (tenant is not { Instances: [], Cause: null })
+        {
+            return;
+        }
+
+        SetAliases(tenant, []);
         var tenants = _addresses[tenant.Address];
-        if (tenant is { Instances: [], Cause: null } && tenants.Remove(tenant.Service) && tenants.Count == 0)
+        if (tenants.Remove(tenant.Service) && tenants.Count == 0)
         {
             _addresses.Remove(tenant.Address);
         }
@@ -175,6 +231,9 @@ internal sealed class SuspectAddresses
         public HostPort Address => address;
 
         public ServiceInstance[] Instances { get; set; } = [];
+
+        /// <summary>Gets or sets the IP addresses of its host name.</summary>
+        public HostPort[] Aliases { get; set; } = [];
 
         public SuspicionCause? Cause { get; set; }
 
