@@ -52,19 +52,20 @@ internal sealed class ClusterPin(int endpointCount)
     }
 
     /// <summary>Called with the ids of the current members. The endpoints of all other members no longer count.</summary>
-    /// <returns>Whether a member has joined whose endpoint is unknown. The client then asks its endpoints again.</returns>
+    /// <returns>Whether an unknown member has joined, or a known one has left. The client then asks its endpoints again.</returns>
     public bool SetMembers(IReadOnlyList<string> members)
     {
         lock (_lock)
         {
-            var isMissing = !members.Except(_members ?? members).All(_found.ContainsValue);
+            var before = _members ?? members;
+            var isOutdated = !members.Except(before).All(_found.ContainsValue) || before.Except(members).Any(_found.ContainsValue);
             _members = members;
             if (members.Count >= _former.Values.Distinct().Count())
             {
                 _former.Clear();
             }
 
-            return isMissing;
+            return isOutdated;
         }
     }
 
@@ -128,12 +129,20 @@ internal sealed class ClusterPin(int endpointCount)
 
     private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster)
     {
+        // With outdated endpoints, the client cannot see whether most members are still running.
+        var found = _found.Keys.Count(IsMemberLocked);
+        var size = _members is null ? found : Math.Min(_members.Count, _endpointCount);
+        if (2 * found <= size)
+        {
+            return false;
+        }
+
         // The counts distinguish an election in the client's cluster from a minority that was not restored.
         var count = CountLocked(cluster);
         var isPreferred = _tried.Count >= _endpointCount && count > CountLocked(_cluster);
         return IsRestoreLocked(cluster)
             ? isPreferred || cluster?.Id == _cluster?.Id
-            : isPreferred && IsMemberLocked(endpoint) && 2 * count > _found.Keys.Count(IsMemberLocked);
+            : isPreferred && IsMemberLocked(endpoint) && 2 * count > size;
     }
 
     /// <summary>The client's cluster is alive. A restore in place of a member stays possible, because old members can stop late.</summary>

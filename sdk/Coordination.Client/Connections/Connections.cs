@@ -61,7 +61,7 @@ internal sealed class Connections : IAsyncDisposable
         var change = Members?.Learn(source, clusterId, members);
         if (members.Count > 0)
         {
-            Endpoints.SetMemberIds([.. members.Select(static member => member.Id)], source);
+            Endpoints.SetMemberIds([.. members.Select(static member => member.Id)]);
         }
 
         return change;

@@ -24,6 +24,7 @@ internal sealed class EndpointPool : IDisposable
     private readonly long _began;
     private PooledEndpoint[] _used;
     private volatile IReadOnlyList<Endpoint> _all;
+    private string? _cluster;
     private int _first;
     private long _failures;
     private bool _isDisposed;
@@ -158,12 +159,12 @@ internal sealed class EndpointPool : IDisposable
         }
     }
 
-    /// <summary>Tells the <see cref="Pin"/> the ids of the members that an endpoint has listed.</summary>
-    public void SetMemberIds(IReadOnlyList<string> members, Uri source)
+    /// <summary>Tells the <see cref="Pin"/> the ids of the members. A balancer's address can now lead to another one.</summary>
+    public void SetMemberIds(IReadOnlyList<string> members)
     {
         if (Pin.SetMembers(members) && Pin.IsOn)
         {
-            IdentifyOthers(source);
+            IdentifyOthers(known: null);
         }
     }
 
@@ -275,8 +276,19 @@ internal sealed class EndpointPool : IDisposable
         }
     }
 
+    private void OnPinned(Uri endpoint)
+    {
+        var cluster = Pin.Name!;
+        if (Interlocked.Exchange(ref _cluster, cluster) is { } former && former != cluster)
+        {
+            _ = Task.Run(() => _telemetry.ClusterChanged(former, cluster, endpoint));
+        }
+
+        IdentifyOthers(endpoint);
+    }
+
     /// <summary>Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore.</summary>
-    private void IdentifyOthers(Uri known)
+    private void IdentifyOthers(Uri? known)
     {
         foreach (var endpoint in _all.Where(endpoint => endpoint.Address != known))
         {
@@ -291,7 +303,7 @@ internal sealed class EndpointPool : IDisposable
     }
 
     private PooledEndpoint GetOrAddLocked(Uri address) =>
-        _known.GetValueOrDefault(address) ?? (_known[address] = new PooledEndpoint(new Endpoint(address, _options, Pin, IdentifyOthers)));
+        _known.GetValueOrDefault(address) ?? (_known[address] = new PooledEndpoint(new Endpoint(address, _options, Pin, OnPinned)));
 
     private PooledEndpoint? FindNearLocked() => Array.Find(_used, static used => used is { IsNear: true, HasLeft: false });
 

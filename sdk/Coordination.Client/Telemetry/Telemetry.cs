@@ -54,6 +54,8 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
 
     public void EndpointsChanged(IReadOnlyList<Uri> members) => LogEndpointsChanged(_logger, members);
 
+    public void ClusterChanged(string former, string cluster, Uri endpoint) => LogClusterChanged(_logger, former, cluster, endpoint);
+
     public void LeaderChanged(Uri endpoint) => LogLeaderChanged(_logger, endpoint);
 
     public void WatchBroke(Uri endpoint, long nextRevision)
@@ -108,6 +110,9 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
 
     [LoggerMessage(15, LogLevel.Information, "The members of the cluster are at {Endpoints}.")]
     private static partial void LogEndpointsChanged(ILogger logger, IReadOnlyList<Uri> endpoints);
+
+    [LoggerMessage(16, LogLevel.Warning, "Cluster {Former} was restored or replaced. Using cluster {Cluster} at {Endpoint}.")]
+    private static partial void LogClusterChanged(ILogger logger, string former, string cluster, Uri endpoint);
 
     [LoggerMessage(3, LogLevel.Debug, "Endpoint {Endpoint} issued a token.")]
     private static partial void LogTokenGot(ILogger logger, Uri endpoint);

@@ -49,6 +49,10 @@ public sealed class ClusterPinTests
     [InlineData("host names, and a test restore at a removed member", "1X 2X 3X ~123 ~12 3Y5 1- 2- 3Y5", "X")]
     [InlineData("host names, and a test restore at an outdated address", "1X 2X ~12 3X5 1- 2- 3X5", "X")]
     [InlineData("host names, and a test restore while the only listed member restarts", "1X ~145 3Y5 1- 2- 3Y5", "X")]
+    [InlineData("host names, and a new cluster at the last listed member", "1X 2X 3X ~123 ~345 3Y 1- 2- 3Y", "X")]
+    [InlineData("host names, and a test restore at the last listed member", "1X 2X 3X ~123 ~345 3X5 1- 2- 3X5", "X")]
+    [InlineData("host names, and a restore after one replacement", "1X 2X 3X ~123 ~234 3Y5 1- 2- 3Y5", "Y5")]
+    [InlineData("a wipe of a small cluster with a second name", "1X @3 =1 1Y 2- 3- 1Y", "Y")]
     [InlineData("no list, and a new cluster at one member's address", "1X 2X 3X 3Y 1- 2- 3Y", "X")]
     [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1Y 2- 3Y", "Y")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)
@@ -85,7 +89,7 @@ public sealed class ClusterPinTests
     }
 
     [Fact]
-    public void A_client_searches_only_for_new_members_at_unknown_endpoints()
+    public void A_client_asks_its_endpoints_again_when_an_unknown_member_joins_or_a_known_one_leaves()
     {
         var pin = new ClusterPin(endpointCount: 3);
         pin.Locate("3", new Uri("http://n3"));
@@ -93,6 +97,7 @@ public sealed class ClusterPinTests
         bool[] searches = [pin.SetMembers(["1"]), pin.SetMembers(["1", "2"]), pin.SetMembers(["1", "2"]), pin.SetMembers(["2", "3"])];
 
         Assert.Equal([false, true, false, false], searches);
+        Assert.True(pin.SetMembers(["2"]));
     }
 
     [Fact]

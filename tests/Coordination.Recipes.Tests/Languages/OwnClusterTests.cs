@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography.X509Certificates;
 using Coordination.Processes.Languages;
+using Coordination.Recipes.Tests.Servers;
 
 namespace Coordination.Recipes.Tests.Languages;
 
@@ -102,11 +103,7 @@ public sealed class OwnClusterTests
         await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([.. urls], Timeout: 3), async workers =>
         {
             await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"before-{worker}")));
-            using var remaining = new Client.Endpoint(new Uri(own.Url), new CoordinationClientOptions());
-            var members = await remaining.Cluster.MemberListAsync(new(), cancellationToken: Cancelled);
-            var removed = members.Members.Single(static member => member.Name == "m1").ID;
-            await remaining.Cluster.MemberRemoveAsync(new() { ID = removed }, cancellationToken: Cancelled);
-            await own[1].Exit(Cancelled);
+            await RemoveSecondMemberAsync(own);
 
             // The sessions move to the remaining member, which sends its list first.
             await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"after-{worker}")));
@@ -135,6 +132,29 @@ public sealed class OwnClusterTests
         });
     }
 
+    /// <summary>The members advertise other URLs, as behind a balancer. The one that has responded there is removed.</summary>
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Clients_with_one_address_follow_a_wipe_after_a_removal()
+    {
+        await ClientPackages.PrepareAsync();
+        await using var own = new ServerCluster(ServerCommand.Coordinator, 2) { FlagsOf = static _ => ["--strict-reconfig-check=false"] };
+        await own.StartAll(Cancelled);
+        await using var balancer = await Balancer.Start(own, BalancerMode.Tcp);
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([balancer.Url]), async workers =>
+        {
+            await UntilServedAsync(workers);
+            await RemoveSecondMemberAsync(own);
+            await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"{worker}")));
+            await own.Kill(0, Cancelled);
+            await using var wiped = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--listen-client-urls={own.Url}"] };
+
+            wiped.Start(0);
+
+            await UntilServedAsync(workers);
+        });
+    }
+
     [Theory]
     [InlineData(Language.Node)]
     [InlineData(Language.Python)]
@@ -152,6 +172,15 @@ public sealed class OwnClusterTests
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => ClientPackages.RunAsync(words[0], words[1..]));
 
         Assert.Contains("must begin with https://", failure.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task RemoveSecondMemberAsync(ServerCluster own)
+    {
+        using var remaining = new Client.Endpoint(new Uri(own.Url), new CoordinationClientOptions());
+        var members = await remaining.Cluster.MemberListAsync(new(), cancellationToken: Cancelled);
+        var removed = members.Members.Single(static member => member.Name == "m1").ID;
+        await remaining.Cluster.MemberRemoveAsync(new() { ID = removed }, cancellationToken: Cancelled);
+        await own[1].Exit(Cancelled);
     }
 
     private static async Task CopyAsync(ServerCluster source, ServerCluster target)

@@ -16,30 +16,33 @@ function parseName(name: string | undefined): { id: string; restored: number } {
 export class ClusterPin {
   name: string | undefined;
   #endpointCount: number;
+  #hasChoice: boolean;
   #members: string[] | undefined;
   readonly #found = new Map<string, string | undefined>();
   readonly #former = new Map<string, string | undefined>();
   readonly #tried = new Map<string, string | undefined>();
 
   constructor(endpointCount: number) {
+    this.#hasChoice = endpointCount > 1;
     this.#endpointCount = endpointCount;
   }
 
   /** Called when members were discovered, or have left. */
   setEndpointCount(count: number): void {
+    this.#hasChoice ||= count > 1;
     this.#endpointCount = count;
     this.#tried.clear();
   }
 
-  /** Called with the ids of the current members. Returns whether a member has joined whose endpoint is unknown. */
+  /** Called with the ids of the current members. Returns whether an unknown member has joined, or a known one has left. */
   setMembers(members: string[]): boolean {
-    const known = new Set([...(this.#members ?? members), ...this.#found.values()]);
+    const [before, found] = [this.#members ?? members, new Set(this.#found.values())];
     this.#members = members;
     if (members.length >= new Set(this.#former.values()).size) {
       this.#former.clear();
     }
 
-    return members.some((member) => !known.has(member));
+    return members.some((id) => !before.includes(id) && !found.has(id)) || before.some((id) => !members.includes(id) && found.has(id));
   }
 
   /** Records the endpoint that a member advertises. */
@@ -67,7 +70,8 @@ export class ClusterPin {
       this.#tried.set(endpoint, cluster);
     }
 
-    if (isCandidate && (this.name === undefined || this.#isSuccessor(endpoint, cluster))) {
+    const isUndecided = this.name === undefined || !this.#hasChoice;
+    if (isUndecided ? hasLeader : isCandidate && this.#isSuccessor(endpoint, cluster)) {
       this.#retireMembers();
       this.#found.set(endpoint, member);
       this.name = cluster;
@@ -76,11 +80,17 @@ export class ClusterPin {
   }
 
   #isSuccessor(endpoint: string, cluster: string | undefined): boolean {
+    const found = this.#listMemberEndpoints().length;
+    const size = this.#members === undefined ? found : Math.min(this.#members.length, this.#endpointCount);
+    if (2 * found <= size) {
+      return false;
+    }
+
     const count = this.#count(cluster);
     const isPreferred = this.#tried.size >= this.#endpointCount && count > this.#count(this.name);
     return this.#isRestore(cluster)
       ? isPreferred || parseName(cluster).id === parseName(this.name).id
-      : isPreferred && this.#isMember(endpoint) && 2 * count > this.#listMemberEndpoints().length;
+      : isPreferred && this.#isMember(endpoint) && 2 * count > size;
   }
 
   #rejectOthers(): void {

@@ -163,15 +163,15 @@ export class Http {
   }
 
   /** Called with the members that an endpoint has listed. */
-  learnMembers(source: string, members: Member[]): void {
+  learnMembers(members: Member[]): void {
     this.endpoints.discover(members);
     if (members.length > 0 && this.endpoints.pin.setMembers(members.map((member) => member.id))) {
-      this.#identifyOthers(source);
+      this.#identifyOthers();
     }
   }
 
   /** Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore. */
-  #identifyOthers(known: string): void {
+  #identifyOthers(known?: string): void {
     this.endpoints.all.filter((other) => other !== known).forEach((other) => this.exchange(other, IDENTIFY).catch(ignore));
   }
 
@@ -180,6 +180,9 @@ export class Http {
     const problem = this.endpoints.checkCluster(address, expected, headers);
     if (this.endpoints.pin.name !== known) {
       this.#identifyOthers(address);
+      if (known !== undefined) {
+        this.warn(`cluster ${known} was restored or replaced; using cluster ${this.endpoints.pin.name} at ${address}`);
+      }
     }
 
     if (problem && request === IDENTIFY) {

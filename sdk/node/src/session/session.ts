@@ -131,7 +131,7 @@ export class Session {
     const receive = (response: Response) => {
       this.change().receive(link, response);
       if (response.session && link === this.#machine.link) {
-        this.#http.learnMembers(link.address, response.session.members);
+        this.#http.learnMembers(response.session.members);
         endpoints.current = link.address;
         this.#grantingLink = response.session.grantsLeases ? link : undefined;
       }

@@ -14,6 +14,7 @@ class ClusterPin:
     def __init__(self, endpoint_count: int) -> None:
         self.name: str | None = None
         self._endpoint_count = endpoint_count
+        self._has_choice = endpoint_count > 1
         self._members: list[str] | None = None
         self._found: dict[str, str | None] = {}
         self._former: dict[str, str | None] = {}
@@ -22,14 +23,15 @@ class ClusterPin:
     def set_endpoint_count(self, count: int) -> None:
         """Called when members were discovered, or have left."""
         self._endpoint_count, self._tried = count, {}
+        self._has_choice |= count > 1
 
     def set_members(self, members: list[str]) -> bool:
-        """Called with the ids of the current members. Returns whether a member has joined whose endpoint is unknown."""
-        known = {*(self._members or members), *self._found.values()}
+        """Called with the ids of the current members. Returns whether an unknown member has joined, or a known one has left."""
+        before, found = set(self._members or members), set(self._found.values())
         self._members = members
         if len(members) >= len(set(self._former.values())):
             self._former = {}
-        return not known.issuperset(members)
+        return bool(set(members) - before - found or before.difference(members) & found)
 
     def locate(self, member: str, endpoint: str) -> None:
         """Records the endpoint that a member advertises."""
@@ -47,17 +49,22 @@ class ClusterPin:
         is_candidate = has_leader and self._can_be_member(endpoint)
         if is_candidate or self._tried:
             self._tried[endpoint] = cluster
-        if is_candidate and (self.name is None or self._is_successor(endpoint, cluster)):
+        is_undecided = self.name is None or not self._has_choice
+        if (is_undecided and has_leader) or (is_candidate and self._is_successor(endpoint, cluster)):
             self._former |= {known: self._found[known] for known in self._list_member_endpoints()}
             self._found = {**dict.fromkeys(self._found), endpoint: member}
             self.name, self._members, self._tried = cluster, None, {}
 
     def _is_successor(self, endpoint: str, cluster: str | None) -> bool:
+        found = len(self._list_member_endpoints())
+        size = found if self._members is None else min(len(self._members), self._endpoint_count)
+        if 2 * found <= size:
+            return False
         count = self._count(cluster)
         is_preferred = len(self._tried) >= self._endpoint_count and count > self._count(self.name)
         if self._is_restore(cluster):
             return is_preferred or _parse_name(cluster)[0] == _parse_name(self.name)[0]
-        return is_preferred and self._is_member(endpoint) and 2 * count > len(self._list_member_endpoints())
+        return is_preferred and self._is_member(endpoint) and 2 * count > size
 
     def _reject_others(self) -> None:
         for endpoint, cluster in self._tried.items():

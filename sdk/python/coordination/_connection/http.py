@@ -115,11 +115,11 @@ class Http:
                 self.endpoints.pin.observe(address, None, False)
             raise UnavailableError(f"{address} is unavailable: {str(error) or 'no response in time'}") from error
 
-    def learn_members(self, source: str, members: Mapping[str, Sequence[str]]) -> None:
+    def learn_members(self, members: Mapping[str, Sequence[str]]) -> None:
         """Called with the client URLs of each member that an endpoint has listed."""
         self.endpoints.discover(members)
         if self.endpoints.pin.set_members(list(members)):
-            self._identify_others(source)
+            self._identify_others(None)
 
     def leave(self, address: str) -> None:
         self.endpoints.leave(address)
@@ -135,7 +135,7 @@ class Http:
             headers["Authorization"] = "Basic " + base64.b64encode(":".join(credentials.values()).encode()).decode()
         return headers
 
-    def _identify_others(self, known: str) -> None:
+    def _identify_others(self, known: str | None) -> None:
         """Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore."""
         for other in set(self.endpoints.all) - {known}:
             spawn(self.exchange(other, IDENTIFY))
@@ -145,6 +145,8 @@ class Http:
         problem = self.endpoints.check_cluster(address, expected, response.headers)
         if self.endpoints.pin.name != known:
             self._identify_others(address)
+            if known:
+                log.warning("cluster %s was restored or replaced; using cluster %s at %s", known, self.endpoints.pin.name, address)
         if problem and request is IDENTIFY:
             log.warning("%s is not used: %s", address, problem)
         if problem:

@@ -105,7 +105,7 @@ class Session:
     def _receive(self, link: Link, response: Response) -> None:
         self.change().receive(link, response)
         if response.members and link is self._machine.link:
-            self._http.learn_members(link.address, response.members)
+            self._http.learn_members(response.members)
             self._http.endpoints.current = link.address
             self._granting_link = link if response.grants_leases else None
         self._notify()
