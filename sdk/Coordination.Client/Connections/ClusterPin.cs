@@ -129,10 +129,10 @@ internal sealed class ClusterPin(int endpointCount)
 
     private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster)
     {
-        // With outdated endpoints, the client cannot see whether most members are still running.
+        // If most of the members that it has found are gone, the client cannot see whether the others are still running.
         var found = _found.Keys.Count(IsMemberLocked);
         var size = _members is null ? found : Math.Min(_members.Count, _endpointCount);
-        if (2 * found <= size)
+        if (2 * found <= Math.Min(size, _found.Count))
         {
             return false;
         }

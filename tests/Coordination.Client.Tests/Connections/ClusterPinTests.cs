@@ -53,6 +53,8 @@ public sealed class ClusterPinTests
     [InlineData("host names, and a test restore at the last listed member", "1X 2X 3X ~123 ~345 3X5 1- 2- 3X5", "X")]
     [InlineData("host names, and a restore after one replacement", "1X 2X 3X ~123 ~234 3Y5 1- 2- 3Y5", "Y5")]
     [InlineData("a wipe of a small cluster with a second name", "1X @3 =1 1Y 2- 3- 1Y", "Y")]
+    [InlineData("a restore behind a DNS name, beside addresses that never responded", "1X ~145 1X5", "X5")]
+    [InlineData("a new cluster at the only endpoint that has responded", "1X ~145 1Y 2- 3- 1Y", "X")]
     [InlineData("no list, and a new cluster at one member's address", "1X 2X 3X 3Y 1- 2- 3Y", "X")]
     [InlineData("a wipe at an address that has a member again", "=123 3X =12 =123 3Y 1Y 2- 3Y", "Y")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)

@@ -82,7 +82,7 @@ export class ClusterPin {
   #isSuccessor(endpoint: string, cluster: string | undefined): boolean {
     const found = this.#listMemberEndpoints().length;
     const size = this.#members === undefined ? found : Math.min(this.#members.length, this.#endpointCount);
-    if (2 * found <= size) {
+    if (2 * found <= Math.min(size, this.#found.size)) {
       return false;
     }
 

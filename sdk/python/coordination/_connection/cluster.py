@@ -58,7 +58,7 @@ class ClusterPin:
     def _is_successor(self, endpoint: str, cluster: str | None) -> bool:
         found = len(self._list_member_endpoints())
         size = found if self._members is None else min(len(self._members), self._endpoint_count)
-        if 2 * found <= size:
+        if 2 * found <= min(size, len(self._found)):
             return False
         count = self._count(cluster)
         is_preferred = len(self._tried) >= self._endpoint_count and count > self._count(self.name)
