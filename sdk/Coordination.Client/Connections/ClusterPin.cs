@@ -129,7 +129,7 @@ internal sealed class ClusterPin(int endpointCount)
 
     private bool IsSuccessorLocked(Uri endpoint, ClusterName? cluster)
     {
-        // If most of the members that it has found are gone, the client cannot see whether the others are still running.
+        // A client with mostly outdated endpoints cannot tell whether its cluster is down, so it does not switch.
         var found = _found.Keys.Count(IsMemberLocked);
         var size = _members is null ? found : Math.Min(_members.Count, _endpointCount);
         if (2 * found <= Math.Min(size, _found.Count))

@@ -159,7 +159,7 @@ internal sealed class EndpointPool : IDisposable
         }
     }
 
-    /// <summary>Tells the <see cref="Pin"/> the ids of the members. A balancer's address can now lead to another one.</summary>
+    /// <summary>Records the current members. If they have changed, checks which member each endpoint reaches.</summary>
     public void SetMemberIds(IReadOnlyList<string> members)
     {
         if (Pin.SetMembers(members) && Pin.IsOn)

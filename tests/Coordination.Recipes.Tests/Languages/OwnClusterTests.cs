@@ -132,7 +132,7 @@ public sealed class OwnClusterTests
         });
     }
 
-    /// <summary>The members advertise other URLs, as behind a balancer. The one that has responded there is removed.</summary>
+    /// <summary>Clients behind a balancer must not depend on the member that served their first request.</summary>
     [Fact]
     [Trait("Tier", "Long")]
     public async Task Clients_with_one_address_follow_a_wipe_after_a_removal()
