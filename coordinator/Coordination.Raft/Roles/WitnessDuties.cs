@@ -46,9 +46,13 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
     /// <summary>
     /// Returns whether a member can get a snapshot at an index instead of the entries. A witness lacks these entries then. They were
     /// committed without it, so a majority of full voters has them, and it overlaps with every majority after a change of one voter. A
-    /// joint membership can replace more voters.
+    /// joint membership can replace more voters, so the leader counts the incoming voters that have the entries.
     /// </summary>
-    public bool CanSkip(ReplicaId peer, LogIndex index) => !Membership.IsWitness(peer) || !Membership.IsJoint || FindHeldByAll() >= index;
+    public bool CanSkip(ReplicaId peer, LogIndex index) =>
+        !Membership.IsWitness(peer)
+        || !Membership.IsJoint
+        || !Membership.Voters.Contains(peer)
+        || Membership.Voters.Count - CountIncomingHolders(index) < Quorum.MajorityOf(Membership.Voters.Count);
 
     /// <summary>Called when a snapshot is sent to a member.</summary>
     public void Skipped(ReplicaId peer, LogIndex index)
@@ -125,6 +129,22 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
     private bool AllHave(Membership next, LogIndex index) => next.Voters.All(id => next.IsWitness(id) || Has(id, index));
 
     private bool Has(ReplicaId member, LogIndex index) => tracker.Find(member) is { } progress && progress.Match >= index;
+
+    /// <summary>Returns how many incoming full voters certainly have a committed entry that the witness lacks.</summary>
+    private int CountIncomingHolders(LogIndex index)
+    {
+        var (staying, joining, leaving) = (0, 0, 0);
+        foreach (var member in tracker.Members)
+        {
+            var hasConfirmed = member.VotesIncoming && member.Match >= index && !Membership.IsWitness(member.Id);
+            staying += hasConfirmed && member.VotesOutgoing ? 1 : 0;
+            joining += hasConfirmed && !member.VotesOutgoing ? 1 : 0;
+            leaving += member.VotesOutgoing && !member.VotesIncoming ? 1 : 0;
+        }
+
+        // A majority of the outgoing voters has the entry, even if some of them are down and cannot confirm it.
+        return Math.Max(staying, Quorum.MajorityOf(Membership.OutgoingVoters.Count) - leaving) + joining;
+    }
 
     private LogIndex FindHeldByAll()
     {

@@ -109,10 +109,15 @@ internal sealed class OutagePhase : ILivenessPhase
         bool Suffice(Membership membership) =>
             Quorum.Has(membership, membership, (id, _) => running.Exists(record => record.Id == id && !NeedsSnapshot(membership, record)));
 
-        // A witness gets no snapshot during a joint membership (docs/adr/0017-witnesses.md).
+        // During some joint memberships, the snapshot for a witness waits for a member that is down (docs/adr/0017-witnesses.md).
         bool NeedsSnapshot(Membership membership, ReplicaRecord replica) =>
-            membership.IsJoint && membership.IsWitness(replica.Id)
+            membership.IsJoint && membership.IsWitness(replica.Id) && !IsSmallChange(membership, replica.Id)
             && running.Exists(other => other.Log.BaseIndex > replica.Commit);
+
+        // The witness stays, at most one voter leaves, and all new voters run.
+        bool IsSmallChange(Membership joint, ReplicaId witness) =>
+            joint.OutgoingVoters.Contains(witness) && joint.OutgoingVoters.Except(joint.Voters).Count() <= 1
+            && joint.Voters.Except(joint.OutgoingVoters).All(id => running.Exists(record => record.Id == id));
     }
 
     /// <summary>A replica that is far behind may need long, so the time counts from the last change of a commit index.</summary>
