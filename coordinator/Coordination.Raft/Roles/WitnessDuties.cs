@@ -64,9 +64,9 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
     }
 
     /// <summary>
-    /// Returns whether the new voters of a membership can vote. A new full voter must have all entries that a witness may have removed. A
-    /// new witness may have been a learner without the older entries, so all full voters must have them. The same holds when only two
-    /// full voters remain of a larger group, since either of them and the witness are then a majority.
+    /// Returns whether the new voters of a membership can vote. A new voter must have caught up with all entries that a witness may have
+    /// removed. A new witness has been a learner without the older entries, so all full voters must have them. The same holds when at most
+    /// two full voters remain of a larger group, since each of them and the witness are then a majority.
     /// </summary>
     public bool CanVote(Membership next, LogIndex termStart)
     {
@@ -79,14 +79,14 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
         foreach (var voter in next.Voters)
         {
             var isNew = !Membership.IsVoter(voter);
-            if (isNew && !(next.IsWitness(voter) ? AllHave(next, enough) : Has(voter, enough)))
+            if (isNew && (!Has(voter, enough) || (next.IsWitness(voter) && !AllHave(next, enough))))
             {
                 return false;
             }
         }
 
-        var shrinksToPair = CountFullVoters(next) == 2 && CountFullVoters(Membership) > 2 && next.Witnesses.Any(next.Voters.Contains);
-        return !shrinksToPair || AllHave(next, enough);
+        var getsSmall = CountFullVoters(next) <= 2 && CountFullVoters(Membership) > 2 && next.Witnesses.Any(next.Voters.Contains);
+        return !getsSmall || AllHave(next, enough);
     }
 
     /// <summary>

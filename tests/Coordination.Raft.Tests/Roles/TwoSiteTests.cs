@@ -95,6 +95,21 @@ public sealed class TwoSiteTests
         Assert.Equal(ProposalStatus.Accepted, Change(MemberChangeKind.Remove, 3));
     }
 
+    /// <summary>The witness could win the next election, and would have nothing to send to 4.</summary>
+    [Fact]
+    public void Group_shrinks_to_one_full_voter_only_when_it_has_the_skipped_entries()
+    {
+        SkipEntriesThatMember4Lacks();
+        ulong[] leaving = [1, 2, 3];
+        var shrink = new MembershipChange([.. leaving.Select(id => new MemberChange(MemberChangeKind.Remove, Given.Id(id)))]);
+
+        Assert.Equal(ProposalStatus.MembershipChangePending, _cluster[1].Node.ProposeMembership(shrink).Status);
+
+        Restart(4);
+        _cluster.Elapse(5);
+        Assert.Equal(ProposalStatus.Accepted, _cluster[1].Node.ProposeMembership(shrink).Status);
+    }
+
     private void SkipEntriesThatMember4Lacks()
     {
         Crash(4, 5);

@@ -95,9 +95,23 @@ public sealed class WitnessTests
         Assert.Equal(ProposalStatus.InvalidMembershipChange, Change(MemberChangeKind.Remove, 1));
     }
 
-    private ProposalStatus Change(MemberChangeKind kind, ulong id)
+    /// <summary>Until it has the entry that makes it a witness, it removes entries like a full member.</summary>
+    [Fact]
+    public void New_witness_must_catch_up_before_it_votes()
     {
-        var result = _cluster[1].Node.ProposeMembership(new MembershipChange([new MemberChange(kind, Given.Id(id))]));
+        _cluster.Elect(1);
+        Assert.Equal(ProposalStatus.Accepted, Change(MemberChangeKind.Remove, 3));
+        _cluster.Add(Cluster.DefaultOptions(Given.Id(4)), RestoredState.Joining());
+
+        Assert.Equal(ProposalStatus.MembershipChangePending, Change(MemberChangeKind.AddVoter, 4, isWitness: true));
+        Assert.Equal(ProposalStatus.Accepted, Change(MemberChangeKind.AddLearner, 4, isWitness: true));
+        Assert.Equal(ProposalStatus.Accepted, Change(MemberChangeKind.AddVoter, 4));
+    }
+
+    private ProposalStatus Change(MemberChangeKind kind, ulong id, bool isWitness = false)
+    {
+        var step = new MemberChange(kind, Given.Id(id)) { IsWitness = isWitness };
+        var result = _cluster[1].Node.ProposeMembership(new MembershipChange([step]));
         _cluster.Elapse(2);
         return result.Status;
     }
