@@ -246,12 +246,18 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         }
     }
 
-    /// <summary>A pass takes its calls after its messages, so the call asks for a further pass.</summary>
     private Task RunAndWakeAsync(Action work)
     {
         var running = _background.RunAsync(work);
-        running.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => Call(() => Call(static () => { })));
+        _ = WakeAfterAsync(running).OrFailAsync(Fail);
         return running;
+    }
+
+    /// <summary>A pass takes its calls after its messages, so the call asks for a further pass.</summary>
+    private async Task WakeAfterAsync(Task running)
+    {
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Call(() => Call(static () => { }));
     }
 
     private ulong Flush(IDurableStateStore store)
