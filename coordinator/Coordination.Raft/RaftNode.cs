@@ -275,6 +275,13 @@ public sealed class RaftNode
     /// <summary>Ends the pause of <see cref="PauseApply"/>.</summary>
     public void ResumeApply() => _core.Log.ResumeApply();
 
+    /// <summary>Returns whether an offered snapshot would replace the log. A delayed offer can be outdated.</summary>
+    public bool WouldInstall(InstallSnapshot offer)
+    {
+        ArgumentNullException.ThrowIfNull(offer);
+        return offer.Term >= Term && _core.Follow.WouldReplaceLog(offer.Snapshot);
+    }
+
     /// <summary>
     /// Allows the owner to delete its state machine to make room for an offered snapshot (ADR 0040). Term, vote and log stay, so the
     /// replica votes as before. Until it has a snapshot, it applies and acknowledges nothing, and starts no election.

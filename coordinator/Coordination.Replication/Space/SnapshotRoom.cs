@@ -41,7 +41,13 @@ internal sealed partial class SnapshotRoom(
     {
         var count = (Recent?.Count ?? 0) + 1;
         _last = new Refusal(new DiskShortage(applier.Partition, IsForSnapshot: true, missingBytes), count, Time.GetTimestamp());
-        maintenance.ReleaseLog(node, applier);
+
+        // Another member may need the entries of a witness. It gives up only those that the snapshot would replace anyway.
+        if (!options.IsWitness || node.WouldInstall(offer))
+        {
+            maintenance.ReleaseLog(node, applier);
+        }
+
         if (count < RefusalsMin || !_freeing.IsCompleted)
         {
             return;

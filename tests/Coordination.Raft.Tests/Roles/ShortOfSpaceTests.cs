@@ -35,6 +35,19 @@ public sealed class ShortOfSpaceTests
     }
 
     [Fact]
+    public void An_offer_of_an_earlier_term_or_of_known_entries_would_not_be_installed()
+    {
+        var node = Following().Node;
+        var voters = Given.Voters(1, 2, 3);
+
+        Assert.False(node.WouldInstall(From.Snapshot(2, term: 1, Given.Snapshot(9, 1, voters))));
+        Assert.False(node.WouldInstall(From.Snapshot(2, term: 2, Given.Snapshot(2, 1, voters))));
+        Assert.False(node.WouldInstall(From.Snapshot(2, term: 2, Given.Snapshot(3, 1, voters))));
+        Assert.True(node.WouldInstall(Offer));
+        Assert.True(node.WouldInstall(From.Snapshot(3, term: 3, Offer.Snapshot)));
+    }
+
+    [Fact]
     public void Only_the_current_leaders_offer_of_missing_entries_allows_discarding_the_state()
     {
         var node = Following().Node;
