@@ -113,7 +113,8 @@ internal sealed class LeaseChecker(WorldServices world, StoreModel model, IReadO
 
         if (lease.Renewals.TryGetValue(leader.Index, out var renewed) && renewed >= leadership.Since)
         {
-            due = Math.Max(due, SimulatedClock.At(world, leader, renewed) + ttl);
+            // As in etcd, a renewal also ends the additional time: its holder has reached the new leader.
+            due = SimulatedClock.At(world, leader, renewed) + ttl;
         }
 
         return due;
