@@ -27,6 +27,9 @@ internal interface IStoreDirectories
     /// <summary>Makes the names in a folder durable.</summary>
     void Sync(string folder);
 
+    /// <summary>Like <see cref="Sync"/>, but only for stores with a directory of their own. So it needs no disk space.</summary>
+    void SyncDirectories(string folder);
+
     /// <summary>Deletes a directory with its content.</summary>
     void Delete(string directory);
 

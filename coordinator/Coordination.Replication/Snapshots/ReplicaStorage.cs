@@ -80,12 +80,16 @@ internal sealed class ReplicaStorage : IDisposable
 
     /// <summary>
     /// Deletes all stores in a folder except those of <paramref name="partitions"/>, because their replicas were dropped. The deletion is
-    /// durable for the reason given at <see cref="Delete"/>.
+    /// durable for the reason given at <see cref="Delete"/>. Called at each start, after <see cref="Open"/> and before any replica runs.
     /// </summary>
     public static void DeleteOthers(IStoreDirectories directories, string states, IEnumerable<PartitionId> partitions)
     {
         var kept = partitions.Select(static partition => partition.ToString()).ToHashSet(StringComparer.Ordinal);
         DeleteAll(directories, states, path => !kept.Contains(Path.GetFileNameWithoutExtension(path)));
+
+        // A deleted snapshot must not return after a power cut: once the log has passed its index, it would count as the valid store.
+        // An earlier start may have deleted it, and ended before this point.
+        directories.SyncDirectories(states);
     }
 
     /// <summary>

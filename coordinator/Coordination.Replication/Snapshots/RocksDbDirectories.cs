@@ -87,8 +87,11 @@ internal sealed class RocksDbDirectories(string states, StoreMemory? memory, Fun
             Shared.Flush();
         }
 
-        RealFileSystem.Instance.SyncDirectory(folder);
+        SyncDirectories(folder);
     }
+
+    /// <inheritdoc/>
+    public void SyncDirectories(string folder) => RealFileSystem.Instance.SyncDirectory(folder);
 
     /// <inheritdoc/>
     public void Delete(string directory)

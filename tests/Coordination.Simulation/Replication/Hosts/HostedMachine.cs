@@ -95,6 +95,7 @@ internal sealed class HostedMachine : Machine
 
         _hasBegun = true;
         ReplicaStorage.DeleteOthers(Directories, StatesFolder, _replicas.Values.Select(static replica => replica.PartitionId));
+        Directories.RequireSynced(after: "its start");
 
         State = NodeState.Up;
         _world.Trace?.Add(_world.Now, $"n{Index} starts{(recovery.Cut is { } cut ? $", cut {cut}" : string.Empty)}");

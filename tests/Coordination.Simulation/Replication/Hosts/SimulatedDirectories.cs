@@ -68,8 +68,11 @@ internal sealed class SimulatedDirectories(WorldServices world, Machine machine)
     public void Sync(string folder)
     {
         RequireSpace();
-        _undo.Clear();
+        SyncDirectories(folder);
     }
+
+    /// <inheritdoc/>
+    public void SyncDirectories(string folder) => _undo.Clear();
 
     /// <inheritdoc/>
     public void Delete(string directory)
