@@ -87,8 +87,9 @@ internal static class PartitionRefusals
         $"partition {partition} may still serve: its replica on member {NameOf(member)} does not respond to this member, but the cluster "
         + "is connected to it; repair the network, or stop that member, and retry");
 
-    public static RefusedException NoRoom(ulong member, string shortage) =>
-        Refuse(RefusalKind.ResourceExhausted, $"member {NameOf(member)} {shortage}; change that, or choose another member");
+    public static RefusedException NoRoom(ulong member, string shortage) => shortage == ReplicaRoom.NotConnected
+        ? Refuse(RefusalKind.Unavailable, $"member {NameOf(member)} {shortage}; try again, or check its link to the other members")
+        : Refuse(RefusalKind.ResourceExhausted, $"member {NameOf(member)} {shortage}; change that, or choose another member");
 
     public static RefusedException NeedsNewCluster() => Refuse(
         RefusalKind.FailedPrecondition,

@@ -2,6 +2,7 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Stores;
 using Coordination.Replication.Hosting;
+using Coordination.Replication.Planning;
 using Coordination.Silo.Partitions;
 
 namespace Coordination.Partitioning.Changes;
@@ -12,6 +13,9 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class ReplicaRoom(PartitionHost host, PartitionStores stores, IReplicaRequests replicas)
 {
+    /// <summary>The shortage of a member whose link is down, as it is for a moment after its start. Its disk is unknown.</summary>
+    public const string NotConnected = "is not connected";
+
     /// <summary>A replica of this size always fits, so that a partition of locks can still move among members that are full.</summary>
     private const long SmallBytes = 1 << 20;
 
@@ -20,9 +24,10 @@ internal sealed class ReplicaRoom(PartitionHost host, PartitionStores stores, IR
     /// <summary>Returns what a member lacks for a replica of a partition, as the end of a sentence about it; null if nothing.</summary>
     public async Task<string?> FindShortageAsync(PartitionMap map, PartitionEntry entry, ulong target)
     {
-        if (!host.Default.CanStore(target))
+        var view = host.Default.Planner.Observe();
+        if (!view.CanStore(target))
         {
-            return "has a full or stalled disk";
+            return view.FindProblem(target) == Reason.Unreachable ? NotConnected : "has a full or stalled disk";
         }
 
         // Copies that are on their way to the member count, too.

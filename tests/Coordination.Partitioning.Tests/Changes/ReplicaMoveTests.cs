@@ -1,7 +1,10 @@
 using Coordination.EmbeddedNodes;
+using Coordination.Partitioning.Changes;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.V1;
 using Coordination.Server;
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 using Partition = Coordination.Protocol.V1.Partition;
 using static Coordination.EmbeddedNodes.PartitionClient;
 
@@ -90,6 +93,22 @@ public sealed class ReplicaMoveTests
         await cluster.UntilLeaderAsync();
         await Eventually.Holds(() => HasVoterAsync(client, created.Id, member));
         Assert.Equal("b/1 b/2", await new PartitionClient(cluster.Channel(lost)).KeysAsync("b/", "b0"));
+    }
+
+    [Fact]
+    public async Task A_member_without_a_link_is_not_blamed_for_its_disk()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var (node, target) = (cluster["n1"], cluster["n3"].MemberId);
+        var created = await new PartitionClient(cluster.Channel("n1")).CreateAsync("b/", 1);
+        await cluster.StopAsync("n3");
+        await Eventually.Holds(() => !node.Foundation.Store.Default.CanStore(target));
+        var map = node.Foundation.Partitions.Current;
+
+        var shortage = await node.Services.GetRequiredService<ReplicaRoom>().FindShortageAsync(map, map.Find(created.Id)!, target);
+
+        Assert.Equal(ReplicaRoom.NotConnected, shortage);
+        Assert.Equal(RefusalKind.Unavailable, PartitionRefusals.NoRoom(target, shortage!).Refusal.Kind);
     }
 
     [Fact]
