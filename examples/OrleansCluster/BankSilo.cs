@@ -14,6 +14,9 @@ internal static class BankSilo
         var ports = settings.Ports;
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Coordination.Server.Elastic", LogLevel.Information);
+
+        // The show stops all three voters at once. They hand over one after another, which takes a while on a busy machine.
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMinutes(2));
         builder.UseOrleans(silo =>
         {
             silo.ConfigureEndpoints(ports.AddressOf(number), ports.SiloOf(number).Port, ports.GatewayOf(number).Port);
