@@ -27,11 +27,17 @@ internal sealed record Seat(ulong Id, string Address)
     /// </summary>
     public bool IsNeeded { get; init; }
 
-    /// <summary>Gets the time since the member stopped responding or storing entries; null if it works.</summary>
+    /// <summary>
+    /// Gets the time since the member stopped responding or storing entries; null if it works. The time of a new member counts only
+    /// while its process does not report.
+    /// </summary>
     public TimeSpan? Silence { get; init; }
 
     /// <summary>Gets a value that indicates whether the leader has a connection to the member's peer port.</summary>
     public bool IsConnected { get; init; } = true;
+
+    /// <summary>Gets the total time without that connection. A link that breaks again and again adds to it.</summary>
+    public TimeSpan TimeDisconnected { get; init; }
 
     /// <summary>Gets the state of the process at the member's address.</summary>
     public ProcessState State { get; init; } = ProcessState.Member;

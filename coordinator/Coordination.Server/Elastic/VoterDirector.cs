@@ -26,10 +26,9 @@ internal sealed partial class VoterDirector : IDirectorRule
     private readonly ProcessReports _reports;
     private readonly MemberLocations _locations;
     private readonly ElasticOptions _options;
-    private readonly TimeProvider _time;
+    private readonly SilenceTimer _silence;
     private readonly ILogger _logger;
     private readonly CancellationToken _hostStopping;
-    private Dictionary<ulong, long> _silentSince = [];
 
     public VoterDirector(
         CoordinatorNode node, ProcessReports reports, MemberLocations locations, ElasticOptions options, CancellationToken hostStopping)
@@ -43,7 +42,7 @@ internal sealed partial class VoterDirector : IDirectorRule
         _reports = reports;
         _locations = locations;
         _options = options;
-        _time = node.Services.GetRequiredService<TimeProvider>();
+        _silence = new SilenceTimer(node.Services.GetRequiredService<TimeProvider>());
         _logger = node.Foundation.Loggers.CreateLogger<VoterDirector>();
         _hostStopping = hostStopping;
     }
@@ -52,7 +51,7 @@ internal sealed partial class VoterDirector : IDirectorRule
 
     public bool IsNeeded(MetadataSnapshot known) => !_hostStopping.IsCancellationRequested;
 
-    public void Reset() => _silentSince.Clear();
+    public void Reset() => _silence.Reset();
 
     public async Task RunAsync(Observation seen, CancellationToken stopping)
     {
@@ -71,8 +70,7 @@ internal sealed partial class VoterDirector : IDirectorRule
         // A member with a full or hung disk responds, but stores nothing.
         var responding = (await _responding.FindAsync().WaitAsync(stopping))
             .Where(id => id == _members.SelfId || seen.Group.CanStore(id)).ToHashSet();
-        _silentSince = members.Select(static member => member.Id).Where(id => !responding.Contains(id))
-            .ToDictionary(static id => id, id => _silentSince.GetValueOrDefault(id, _time.GetTimestamp()));
+        var seats = _silence.Measure([.. members.Select(Describe)], responding);
         var group = _home.GetMembers();
         var ids = members.Select(static member => member.Id).ToHashSet();
         if (group is not { IsCommitted: true, IsJoint: false } || !ids.SetEquals([.. group.Voters, .. group.Learners]))
@@ -81,7 +79,7 @@ internal sealed partial class VoterDirector : IDirectorRule
             return;
         }
 
-        var seats = Describe(members, group.Voters);
+        seats = AddDuties(seats, members, group.Voters);
         var areMoving = PartitionMapRows.Decode(_home.Metadata.Current)
             .Any(entry => entry.Id != 0 && (entry.IsChanging || !entry.Replicas.All(ids.Contains)));
         if (new VoterPlan(seats, _reports.GetStandbys(), areMoving, _options).FindStep() is { } step)
@@ -100,30 +98,36 @@ internal sealed partial class VoterDirector : IDirectorRule
         static (ulong, bool, bool) RoleOf(ClusterMember member) => (member.Id, member.IsLearner, member.IsDraining);
     }
 
-    private Seat[] Describe(IReadOnlyList<ClusterMember> members, IReadOnlyList<ulong> voters)
+    private Seat Describe(ClusterMember member)
     {
-        Seat[] seats =
-        [
-            .. from member in members
-               let report = _reports.Get(member.PeerUrls[0])
-               select new Seat(member.Id, member.PeerUrls[0])
-               {
-                   Place = _reports.FindPlace(member.PeerUrls[0]) ?? new ProcessPlace(member.Zone, string.Empty),
-                   IsLeader = member.Id == _members.SelfId,
-                   IsLearner = member.IsLearner,
-                   HasStarted = member.HasStarted,
-                   HasVote = voters.Contains(member.Id),
-                   IsDraining = member.IsDraining,
-                   Silence = _silentSince.TryGetValue(member.Id, out var since) ? _time.GetElapsedTime(since) : null,
-                   IsConnected = member.Id == _members.SelfId || _network.IsConnected(new MemberId(member.Id)),
-                   State = report.State,
-                   StateDuration = report.Duration,
-               },
-        ];
+        var address = member.PeerUrls[0];
+        var (state, duration) = _reports.Get(address);
+        return new Seat(member.Id, address)
+        {
+            Place = _reports.FindPlace(address) ?? new ProcessPlace(member.Zone, string.Empty),
+            IsLeader = member.Id == _members.SelfId,
+            IsLearner = member.IsLearner,
+            HasStarted = member.HasStarted,
+            IsDraining = member.IsDraining,
+            IsConnected = member.Id == _members.SelfId || _network.IsConnected(new MemberId(member.Id)),
+            State = state,
+            StateDuration = duration,
+        };
+    }
+
+    private Seat[] AddDuties(Seat[] seats, IReadOnlyList<ClusterMember> members, IReadOnlyList<ulong> voters)
+    {
         var staying = seats.Where(static seat => seat is { IsPresent: true, State: not ProcessState.Leaving })
             .Select(static seat => seat.Id).ToHashSet();
         var known = _home.Metadata.Current;
-        return [.. seats.Select(seat => seat with { IsNeeded = _removal.FindNeeding(known, members, seat.Id, staying).Count > 0 })];
+        return
+        [
+            .. seats.Select(seat => seat with
+            {
+                HasVote = voters.Contains(seat.Id),
+                IsNeeded = _removal.FindNeeding(known, members, seat.Id, staying).Count > 0,
+            }),
+        ];
     }
 
     private async Task TakeAsync(VoterStep step, IReadOnlyList<ClusterMember> seen, Seat[] seats)

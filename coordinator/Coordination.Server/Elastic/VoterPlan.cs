@@ -132,11 +132,9 @@ internal sealed class VoterPlan(
         .Select(static seat => new VoterStep.Remove(seat))
         .FirstOrDefault();
 
-    /// <summary>A learner responds only when it has the data. Until then, its connection and its reports show that it is alive.</summary>
-    private bool IsLost(Seat seat) => seat.HasLostData
-        || (seat.Silence >= options.ReplaceAfter
-            && (seat.HasStarted || seat.State is not (ProcessState.Standby or ProcessState.Starting)
-                || (!seat.IsConnected && seat.Silence >= StartTime)));
+    /// <summary>A new member behind a firewall is not silent, but it never gets the data.</summary>
+    private bool IsLost(Seat seat) => seat.HasLostData || seat.Silence >= options.ReplaceAfter
+        || (!seat.HasStarted && seat.TimeDisconnected >= StartTime && seat.TimeDisconnected >= options.ReplaceAfter);
 
     private bool Stays(Seat seat) =>
         seat is { IsDraining: false, State: not (ProcessState.Leaving or ProcessState.Stopped) } && !IsLost(seat);

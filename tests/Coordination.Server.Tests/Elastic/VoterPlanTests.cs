@@ -135,10 +135,10 @@ public sealed class VoterPlanTests
         "stopped" => seat with { State = ProcessState.Stopped },
         "emptied" => seat with { Silence = TimeSpan.Zero, State = ProcessState.Standby },
         "copied" => seat with { IsLearner = true, HasVote = false },
-        "copying" => SeatOf("copied", seat) with { HasStarted = false, Silence = Hour, State = ProcessState.Starting },
-        "unreachable" => SeatOf("copying", seat) with { IsConnected = false },
-        "slow" => SeatOf("unreachable", seat) with { Silence = 4 * Seconds },
-        "abandoned" => SeatOf("copying", seat) with { State = ProcessState.Unknown },
+        "copying" => SeatOf("copied", seat) with { HasStarted = false, Silence = TimeSpan.Zero, State = ProcessState.Starting },
+        "unreachable" => SeatOf("copying", seat) with { TimeDisconnected = Hour },
+        "slow" => SeatOf("unreachable", seat) with { TimeDisconnected = 4 * Seconds },
+        "abandoned" => SeatOf("copying", seat) with { Silence = Hour, State = ProcessState.Unknown },
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 }
