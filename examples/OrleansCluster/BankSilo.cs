@@ -15,7 +15,7 @@ internal static class BankSilo
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Coordination.Server.Elastic", LogLevel.Information);
 
-        // The show stops all three voters at once. They hand over one after another, which takes a while on a busy machine.
+        // The show stops three voters together. On a busy machine, replacing them can exceed the default timeout.
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMinutes(2));
         builder.UseOrleans(silo =>
         {
