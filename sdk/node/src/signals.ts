@@ -1,8 +1,10 @@
 import { setMaxListeners } from "node:events";
+import { BusySet } from "./collections.js";
+import { ignore } from "./errors.js";
 import { after } from "./time.js";
 
 /** Adding a listener to a signal takes linear time, so all waits for one signal share one. */
-const listeners = new WeakMap<AbortSignal, Set<() => void>>();
+const listeners = new WeakMap<AbortSignal, BusySet<() => void>>();
 
 /** Creates a controller for any number of listeners. */
 export function createController(): AbortController {
@@ -13,15 +15,22 @@ export function createController(): AbortController {
 
 /** Calls back at the abort, or now if that has happened. Returns a function that unsubscribes. */
 export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
-  if (signal?.aborted) {
+  if (!signal) {
+    return ignore;
+  }
+
+  if (signal.aborted) {
     callback();
-  } else if (signal && !listeners.has(signal)) {
-    listeners.set(signal, new Set());
+    return ignore;
+  }
+
+  if (!listeners.has(signal)) {
+    listeners.set(signal, new BusySet());
     signal.addEventListener("abort", () => listeners.get(signal)!.forEach((listener) => listener()), { once: true });
   }
 
-  const all = signal && listeners.get(signal)?.add(callback);
-  return () => void all?.delete(callback);
+  const all = listeners.get(signal)!.add(callback);
+  return () => void all.delete(callback);
 }
 
 /** Runs work with a signal that aborts with the first of several others, or with `timedOut` after a time. */
@@ -53,22 +62,26 @@ export class Condition {
   }
 
   /** Returns true when a notification finds the predicate true, and false after the timeout. Rejects with the signal's reason. */
-  async until(isTrue: () => boolean, signal?: AbortSignal, timeoutMs = Infinity): Promise<boolean> {
-    signal?.throwIfAborted();
-    if (isTrue()) {
-      return true;
-    }
+  until(isTrue: () => boolean, signal?: AbortSignal, timeoutMs = Infinity): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      if (isTrue()) {
+        resolve(true);
+        return;
+      }
 
-    const ends: (() => void)[] = [];
-    try {
-      return await new Promise<boolean>((resolve, reject) => {
-        const check = () => void (isTrue() && resolve(true));
-        this.#waiters.add(check);
-        ends.push(() => this.#waiters.delete(check), onAbort(signal, () => reject(signal!.reason)), after(timeoutMs, () => resolve(false)));
-      });
-    } finally {
-      ends.forEach((end) => end());
-    }
+      let unsubscribe: () => void = ignore;
+      const end = <T>(settle: (outcome: T) => void, outcome: T) => {
+        this.#waiters.delete(check);
+        unsubscribe();
+        stopTimer();
+        settle(outcome);
+      };
+      const check = () => void (isTrue() && end(resolve, true));
+      const stopTimer = after(timeoutMs, () => end(resolve, false));
+      this.#waiters.add(check);
+      unsubscribe = onAbort(signal, () => end(reject, signal!.reason));
+    });
   }
 }
 

@@ -109,7 +109,9 @@ export class Acquisition {
   }
 
   async #createPosition(signal: AbortSignal): Promise<Position> {
-    const [{ leases }, queue, value] = [this.context, `${this.#name}/`, this.proposal ?? describeProcess(this.#holds)];
+    const { leases } = this.context;
+    const queue = `${this.#name}/`;
+    const value = this.proposal ?? describeProcess(this.#holds);
     const delayMarker = this.#namesMarker ? `${this.#name}.delay` : "";
     const spareTtlMs = this.proposal === undefined ? this.#ttlMs : undefined;
     const lease = (spareTtlMs && leases.takeSpare(spareTtlMs, queue)) || (await leases.grant(this.#ttlMs, signal));
@@ -118,7 +120,8 @@ export class Acquisition {
   }
 
   async #wait(position: Position, signal: AbortSignal): Promise<boolean> {
-    const [{ session, http, store }, { ticket, changed, lease }] = [this.context, position];
+    const { session, http, store } = this.context;
+    const { ticket, changed, lease } = position;
     if (this.proposal !== undefined && this.#priority !== 0) {
       await publishPriority(position, this.#name, this.#priority, signal);
     }

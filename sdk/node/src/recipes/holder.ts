@@ -44,7 +44,9 @@ export function describeProcess(holds?: Record<string, string>): string {
 
 /** Publishes the time of the acquisition, by which the doctor finds stuck locks, and signals work that exceeds its maximum hold time. */
 export function superviseHold(lock: Lock, maxHoldMs: number | undefined): void {
-  const [{ context, lease, described: own }, acquired, deadline] = [lock.position, new Date(), now() + (maxHoldMs ?? Infinity)];
+  const { context, lease, described: own } = lock.position;
+  const acquired = new Date();
+  const deadline = now() + (maxHoldMs ?? Infinity);
   const describe = () => {
     const maxHoldSeconds = maxHoldMs === Infinity ? -1 : maxHoldMs && maxHoldMs / 1000;
     const value = JSON.stringify({ ...JSON.parse(own.value), acquired, maxHoldSeconds });

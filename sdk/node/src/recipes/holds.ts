@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers";
+import { BusySet } from "../collections.js";
 import type { Context } from "../context.js";
 import { Condition, withAny } from "../signals.js";
 import { within } from "../time.js";
@@ -13,7 +14,7 @@ const GRACE_MS = 100;
 
 /** The locks and waits of a client, and the rule for closing it: nothing is released while its work may still run. */
 export class Holds {
-  readonly #locks = new Set<Lock>();
+  readonly #locks = new BusySet<Lock>();
   readonly #changed = new Condition();
   readonly #onExit = () => settleAtExit(this.context, [...this.#locks]);
   #waits = 0;
@@ -21,7 +22,8 @@ export class Holds {
   constructor(readonly context: Context) {}
 
   async acquire(acquisition: Acquisition, signal: AbortSignal | undefined, caller?: Caller): Promise<Lock | null> {
-    const [closing, letExit] = [this.context.closing.signal, this.context.retain()];
+    const closing = this.context.closing.signal;
+    const letExit = this.context.retain();
     this.#waits++;
     try {
       const position = await (signal ? withAny([signal, closing], (any) => acquisition.run(any)) : acquisition.run(closing));

@@ -53,11 +53,12 @@ export class Position {
 
   /** Returns the remaining time. It reads the clock, so it is also right directly after a pause of the process. */
   check(): number {
-    const [{ ticket, lease }, time] = [this, now()];
     if (this.loss || this.#leaving) {
       return 0;
     }
 
+    const { ticket, lease } = this;
+    const time = now();
     const remainingMs = Math.min(lease.remainingMs(time), ticket.stage === "holding" ? ticket.confirmedAt + ticket.ttlMs - time : Infinity);
     if (remainingMs > 0 && (ticket.stage !== "ended" || ticket.end === "busy")) {
       return remainingMs;

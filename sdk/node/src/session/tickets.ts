@@ -1,3 +1,4 @@
+import { BusyMap, BusySet } from "../collections.js";
 import { getPatienceMs, type Lease } from "./leases.js";
 import { type Acquire, type Event, isDenied, isRefusal, Kind, type LeaseCall, type Operation, type Status } from "./messages.js";
 
@@ -39,12 +40,12 @@ export class Ticket {
 
 /** The part of the session machine that numbers operations, repeats them on each new link, and ends unconfirmed holds. */
 export class Tickets {
-  readonly open = new Set<Ticket>();
+  readonly open = new BusySet<Ticket>();
   /** The owner takes these. */
   readonly changed: Ticket[] = [];
-  readonly #unsent = new Set<Ticket>();
-  readonly #sent = new Map<number, Ticket>();
-  readonly #unanswered = new Set<Ticket>();
+  readonly #unsent = new BusySet<Ticket>();
+  readonly #sent = new BusyMap<number, Ticket>();
+  readonly #unanswered = new BusySet<Ticket>();
   readonly #failed = new Set<Ticket>();
   readonly #unsentRenewals = new Set<Lease>();
   readonly #sentRenewals = new Map<number, Lease>();
@@ -115,7 +116,7 @@ export class Tickets {
   takeOperations(now: number, isFallback: boolean): Operation[] {
     const operations: Operation[] = [];
     let textLength = 0;
-    const take = <T>(queue: Set<T>, room: number, describe: (item: T, number: number) => Operation) => {
+    const take = <T>(queue: Set<T> | BusySet<T>, room: number, describe: (item: T, number: number) => Operation) => {
       for (const item of queue) {
         if (operations.length === OPERATIONS_MAX || textLength > TEXT_MAX || room-- <= 0) {
           return;
@@ -150,7 +151,8 @@ export class Tickets {
 
   /** Handles an event. Returns the lease if it is the result of a renewal. */
   receive(event: Event, now: number): Lease | undefined {
-    const [ticket, lease] = [this.#sent.get(event.number), this.#sentRenewals.get(event.number)];
+    const ticket = this.#sent.get(event.number);
+    const lease = this.#sentRenewals.get(event.number);
     this.#sentRenewals.delete(event.number);
     if (ticket && !this.#expire(ticket, now)) {
       ticket.token = event.fencingToken || ticket.token;
@@ -260,7 +262,11 @@ export class Tickets {
 
   #detach(ticket: Ticket): void {
     const { due, sent } = this.#confirmationsOf(ticket);
-    [this.#unsent, this.#unanswered, this.#failed, due, sent].forEach((tickets) => tickets.delete(ticket));
+    this.#unsent.delete(ticket);
+    this.#unanswered.delete(ticket);
+    this.#failed.delete(ticket);
+    due.delete(ticket);
+    sent.delete(ticket);
     this.#sent.delete(ticket.number);
     ticket.number = 0;
   }
