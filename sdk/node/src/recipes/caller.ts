@@ -10,7 +10,10 @@ export class Caller {
   readonly #trace = { stack: [] as NodeJS.CallSite[] };
 
   constructor(method: (...values: never[]) => unknown) {
-    withCallSites(() => Error.captureStackTrace(this.#trace, method));
+    // Each further frame makes the capture slower, so this uses no callback.
+    const formatter = setStackFormatter(keepSites);
+    Error.captureStackTrace(this.#trace, method);
+    setStackFormatter(formatter);
     watchSignalHandlers();
   }
 
@@ -22,21 +25,22 @@ export class Caller {
 
   /** Outer functions prove nothing: requests share them, and a timeout ends them while the inner one still works. */
   #findFunction(): string | undefined {
-    const sites = withCallSites(() => this.#trace.stack);
+    const formatter = setStackFormatter(keepSites);
+    const sites = this.#trace.stack;
+    setStackFormatter(formatter);
     const site = Array.isArray(sites) ? sites.find((one) => !/^node:|node_modules/.test(one.getFileName() ?? "node:")) : undefined;
     return site && `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
   }
 }
 
-/** Runs a step in which a stack consists of call sites, instead of text. */
-function withCallSites<T>(step: () => T): T {
+/** Returns the previous formatter. */
+function setStackFormatter(formatter: unknown): unknown {
   const { prepareStackTrace } = Error;
-  Reflect.set(Error, "prepareStackTrace", keepSites);
-  const result = step();
-  Reflect.set(Error, "prepareStackTrace", prepareStackTrace);
-  return result;
+  Reflect.set(Error, "prepareStackTrace", formatter);
+  return prepareStackTrace;
 }
 
+/** With this formatter, a stack consists of call sites, instead of text. */
 function keepSites(_: Error, sites: unknown): unknown {
   return sites;
 }
