@@ -3,7 +3,8 @@ import { Client } from "coordination-client";
 import Redis from "ioredis";
 import Redlock from "redlock";
 
-const [NAMES, ROUNDS, ROUND_MS, WARM_UP_MS] = [64, 7, 3000, 30_000];
+// A shared machine changes its speed within seconds, so the ratio is the median of many short pairs of rounds.
+const [NAMES, ROUNDS, ROUND_MS, WARM_UP_MS] = [64, 51, 1000, 30_000];
 const client = new Client({ endpoints: process.argv[2] });
 const servers = process.argv.slice(3).map((port) => new Redis(Number(port), "127.0.0.1"));
 const redlock = new Redlock(servers);
@@ -24,12 +25,12 @@ async function measure(cycle, ms) {
 
 // The members' JIT compiler needs the longer time.
 await measure(ours, WARM_UP_MS);
-await measure(theirs, ROUND_MS);
+await measure(theirs, WARM_UP_MS / 10);
 const rounds = [];
 while (rounds.length < ROUNDS) {
   rounds.push([await measure(ours, ROUND_MS), await measure(theirs, ROUND_MS)]);
 }
 
 const [coordination, redis] = [0, 1].map((side) => median(rounds.map((round) => round[side])));
-console.log(JSON.stringify({ coordination, redis, ratio: coordination / redis, rounds }));
+console.log(JSON.stringify({ coordination, redis, ratio: median(rounds.map(([own, other]) => own / other)), rounds }));
 await Promise.all([client.close(), ...servers.map((server) => server.quit())]);
