@@ -130,7 +130,7 @@ export class Acquisition {
       return false;
     }
 
-    session.change().begin(ticket);
+    session.enter(ticket);
     if (!(await changed.until(() => ticket.stage !== "entering", signal, http.requestTimeoutMs + http.attemptTimeoutMs))) {
       throw session.describeOutage(ticket);
     }

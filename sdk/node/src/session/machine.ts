@@ -27,7 +27,7 @@ export interface Link {
   readonly address: string;
   /** Whether it uses HTTP calls, because the member or a balancer has refused the WebSocket. */
   readonly isFallback: boolean;
-  /** Whether it would only replace a fallback that works. */
+  /** Whether it would only replace a link that works. */
   readonly isOptional: boolean;
   /** Empty to sign in with the password. */
   readonly token: string;
@@ -98,6 +98,13 @@ export class Machine {
     }
 
     this.#failOver();
+  }
+
+  /** Tries another member. The current link stays until that one has responded. */
+  move(address: string): void {
+    if (this.isWorking && !this.link!.isFallback && this.link!.address !== address && this.#attempts.size === 0) {
+      this.#open(address, false, true);
+    }
   }
 
   /** Returns the next message for the link. One without operations is a ping. */

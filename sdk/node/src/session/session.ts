@@ -6,6 +6,7 @@ import { after, now } from "../time.js";
 import { Fallback } from "./fallback.js";
 import { type Link, Machine, TICK_MS } from "./machine.js";
 import { type Carrier, type Event, isRefusal, type LeaseCall, type Response, toError } from "./messages.js";
+import { Placement } from "./placement.js";
 import { openSocket } from "./socket.js";
 import { Ticket } from "./tickets.js";
 
@@ -16,6 +17,7 @@ const OBSERVATION_TTL_MS = 6000;
 export class Session {
   readonly #http: Http;
   readonly #machine: Machine;
+  readonly #placement: Placement;
   readonly #carriers = new Map<Link, Carrier>();
   #lastFailure = "no member has responded in time";
   #grantingLink: Link | undefined;
@@ -25,6 +27,7 @@ export class Session {
   constructor(http: Http) {
     this.#http = http;
     this.#machine = new Machine(() => http.endpoints.rank(), http.attemptTimeoutMs, now, Math.random);
+    this.#placement = new Placement(http, (address) => this.change().move(address));
   }
 
   get isConnected(): boolean {
@@ -33,6 +36,12 @@ export class Session {
 
   get grantsLeases(): boolean {
     return this.isConnected && this.#machine.link === this.#grantingLink;
+  }
+
+  /** Sends a ticket to the end of its queue. */
+  enter(ticket: Ticket): void {
+    this.change().begin(ticket);
+    this.#placement.count(ticket.key);
   }
 
   /** Runs a call once on the current link. Returns nothing if another member may succeed. */
