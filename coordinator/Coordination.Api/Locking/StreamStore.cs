@@ -63,8 +63,10 @@ internal sealed class StreamStore(
             return new() { Header = granted.Header, ID = granted.ID, TTL = granted.TTL };
         }
 
-        var revoked = await leases.BoundRevoke!(new() { ID = operation.Revoke.LeaseId }, Origin).ConfigureAwait(false);
-        return new() { Header = revoked.Header, ID = operation.Revoke.LeaseId };
+        var revoke = operation.Revoke;
+        var revocation = new LeaseRevokeRequest { ID = revoke.LeaseId, Reason = revoke.Reason, Detail = revoke.Detail };
+        var revoked = await leases.BoundRevoke!(revocation, Origin).ConfigureAwait(false);
+        return new() { Header = revoked.Header, ID = revoke.LeaseId };
     }
 
     private LockStep Sample(LockStep step)

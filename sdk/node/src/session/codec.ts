@@ -8,9 +8,10 @@ const { root } = parse(`
   message Hello { string token = 1; string user = 2; string password = 3; }
   message Operation {
     int64 number = 1; Acquire acquire = 2; Release release = 3; Renew renew = 4; Observe observe = 6; Confirm confirm = 7;
-    Grant grant = 8; Renew revoke = 9;
+    Grant grant = 8; Revoke revoke = 9;
   }
   message Grant { int64 lease_id = 1; int64 ttl = 2; }
+  message Revoke { int64 lease_id = 1; string reason = 2; string detail = 3; }
   message Acquire {
     string key = 1; string value = 2; int64 lease_id = 3; string queue = 4; int32 permits = 5; string delay_marker = 7; bool is_try = 8;
     int64 fencing_token = 11; bool is_granted = 12;
@@ -52,7 +53,7 @@ export function encode(operations: Operation[]): Uint8Array {
     release: release && { acquisition: release.acquisition, key: release.key, fencingToken: toLong(release.fencingToken) },
     renew: renew && { leaseId: toLong(renew.leaseId) },
     grant: grant && { ...grant, leaseId: toLong(grant.leaseId) },
-    revoke: revoke && { leaseId: toLong(revoke.leaseId) },
+    revoke: revoke && { ...revoke, leaseId: toLong(revoke.leaseId) },
     observe,
     confirm,
   }));

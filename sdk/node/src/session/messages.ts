@@ -22,7 +22,7 @@ export interface Acquire {
 
 export interface LeaseCall {
   grant?: { leaseId: bigint; ttl: number };
-  revoke?: { leaseId: bigint };
+  revoke?: { leaseId: bigint; reason?: string; detail?: string };
 }
 
 export interface Operation extends LeaseCall {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { Http } from "../connection/http.js";
+import type { Http, Request } from "../connection/http.js";
 import { RefusedError, UnavailableError, type Warn } from "../errors.js";
 import { after, duration, now, pause, within } from "../time.js";
 import { SessionFile } from "./crashes.js";
@@ -116,13 +116,13 @@ export class LeasePool {
 
   /** Returns false if the client was closed before a member responded. */
   async #revoke(id: bigint, ending?: Ending): Promise<boolean> {
+    // Of the HTTP routes, only etcd's has fields for the ending. A balancer or a flag can refuse it.
+    const request: Request = ending
+      ? { method: "POST", path: "/v3/lease/revoke", body: { ID: `${id}`, ...ending } }
+      : { method: "DELETE", path: `/v1/sessions/${id}` };
     for (;;) {
       try {
-        // Only etcd's call has fields for the ending. A balancer or a flag can refuse that route.
-        const byHttp = (address: string) => this.http.send(address, { method: "DELETE", path: `/v1/sessions/${id}` });
-        await (ending
-          ? this.http.call({ method: "POST", path: "/v3/lease/revoke", body: { ID: `${id}`, ...ending } })
-          : this.#send(() => this.session.call({ revoke: { leaseId: id } }), byHttp));
+        await this.#send(() => this.session.call({ revoke: { leaseId: id, ...ending } }), (address) => this.http.send(address, request));
         return true;
       } catch (error) {
         if (!(error instanceof UnavailableError)) {

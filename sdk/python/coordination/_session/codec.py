@@ -11,8 +11,9 @@ _MESSAGES = {
     "Request": "repeated Operation operations 8, Hello hello 9",
     "Hello": "string token 1, string user 2, string password 3",
     "Operation": "int64 number 1, Acquire acquire 2, Release release 3, Renew renew 4, Observe observe 6, Confirm confirm 7,"
-                 "Grant grant 8, Renew revoke 9",
+                 "Grant grant 8, Revoke revoke 9",
     "Grant": "int64 lease_id 1, int64 ttl 2",
+    "Revoke": "int64 lease_id 1, string reason 2, string detail 3",
     "Acquire": "string key 1, string value 2, int64 lease_id 3, string queue 4, int32 permits 5, string delay_marker 7, bool is_try 8,"
                "int64 fencing_token 11, bool is_granted 12",
     "Release": "int64 acquisition 1, string key 2, int64 fencing_token 3",

@@ -77,7 +77,7 @@ class Operation(TypedDict, total=False):
     release: Release
     renew: dict[str, int]
     grant: dict[str, int]
-    revoke: dict[str, int]
+    revoke: dict[str, int | str]
     observe: dict[str, str]
     confirm: dict[str, int]
 

@@ -4,7 +4,6 @@ import os
 import secrets
 import sys
 from collections.abc import Awaitable, Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import TypeVar
 
@@ -131,18 +130,17 @@ class LeasePool:
         return Lease(int(granted["lease_id"]), float(granted["ttl"].removesuffix("s")), sent_at)
 
     async def _revoke(self, id: int, ending: Ending | None) -> None:
+        # Of the HTTP routes, only etcd's has fields for the ending. A balancer or a flag can refuse it.
+        why = ending._asdict() if ending else {}
+        request = Request("POST", "/v3/lease/revoke", {"ID": str(id), **why}) if ending else Request("DELETE", f"/v1/sessions/{id}")
         while True:
             try:
-                if ending:
-                    # Only etcd's call has fields for it. A balancer or a flag can refuse that route.
-                    with suppress(RefusedError):
-                        await self._http.call(Request("POST", "/v3/lease/revoke", {"ID": str(id), **ending._asdict()}))
-                        return
-                request = Request("DELETE", f"/v1/sessions/{id}")
-                await self._send(lambda: self._session.call({"revoke": {"lease_id": id}}), lambda to: self._http.send(to, request))
+                await self._send(lambda: self._session.call({"revoke": {"lease_id": id, **why}}), lambda to: self._http.send(to, request))
                 return
             except RefusedError:
-                # The lease expires.
+                # After a refusal without an ending, the lease expires.
+                if ending:
+                    await self._revoke(id, None)
                 return
             except UnavailableError:
                 await asyncio.sleep(1)
