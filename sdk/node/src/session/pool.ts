@@ -4,6 +4,7 @@ import { RefusedError, UnavailableError, type Warn } from "../errors.js";
 import { after, duration, now, pause, within } from "../time.js";
 import { SessionFile } from "./crashes.js";
 import { type Ending, Lease } from "./leases.js";
+import type { Event } from "./messages.js";
 import type { Session } from "./session.js";
 
 const SPARES_MAX = 1024;
@@ -18,10 +19,11 @@ const REVOCATIONS_MS = 1000;
 /** Grants and revokes leases. Each lock has its own, so a revocation affects no other lock. A released lock leaves it for the next. */
 export class LeasePool {
   #spares: { lease: Lease; ttlMs: number; queue: string; since: number }[] = [];
-  readonly #revocations = new Set<Promise<unknown>>();
+  readonly #unfinished = new Set<Promise<unknown>>();
   #file: SessionFile | undefined;
   #recovery: Promise<unknown> | undefined;
   #isSweeping = false;
+  #isClosed = false;
 
   constructor(readonly http: Http, readonly session: Session, readonly directory: string | undefined, readonly warn: Warn) {}
 
@@ -37,9 +39,7 @@ export class LeasePool {
   async grant(ttlMs: number, signal: AbortSignal): Promise<Lease> {
     await (this.#recovery ??= within(REVOCATIONS_MS, this.#recover()));
     const lease = await this.#send(() => this.#grantBySession(ttlMs, signal), (address) => this.#grantAt(address, ttlMs, signal), signal);
-    this.#file?.add(lease.id);
-    this.session.change().keep(lease);
-    return lease;
+    return this.#keep(lease);
   }
 
   /** Keeps a lease that has no key, and for which no request can create one. */
@@ -64,9 +64,7 @@ export class LeasePool {
   async revoke(lease: Lease): Promise<void> {
     this.session.change().drop(lease);
     this.#file?.remove(lease.id);
-    const revocation = this.#revoke(lease.id, lease.ending).finally(() => this.#revocations.delete(revocation));
-    this.#revocations.add(revocation);
-    await within(2 * this.http.attemptTimeoutMs, revocation);
+    await within(2 * this.http.attemptTimeoutMs, this.#finishBeforeClose(this.#revoke(lease.id, lease.ending)));
   }
 
   /** Called when work outlives this process. The next process must not revoke its leases. */
@@ -75,10 +73,23 @@ export class LeasePool {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     this.#spares.splice(0).forEach(({ lease }) => void this.revoke(lease));
-    await within(REVOCATIONS_MS, Promise.all(this.#revocations));
+    await within(REVOCATIONS_MS, Promise.all(this.#unfinished));
     this.#file?.close();
     this.#file = undefined;
+  }
+
+  #keep(lease: Lease): Lease {
+    this.#file?.add(lease.id);
+    this.session.change().keep(lease);
+    return lease;
+  }
+
+  #finishBeforeClose(step: Promise<unknown>): Promise<unknown> {
+    const tracked = step.finally(() => this.#unfinished.delete(tracked));
+    this.#unfinished.add(tracked);
+    return tracked;
   }
 
   /** Uses the session, and HTTP while that connects or fails. A call that has waited for an HTTP connection checks again. */
@@ -101,8 +112,17 @@ export class LeasePool {
 
   async #grantBySession(ttlMs: number, signal: AbortSignal): Promise<Lease | undefined> {
     const sentAt = now();
-    const granted = await this.session.call({ grant: { leaseId: this.#createId(), ttl: Math.ceil(ttlMs / 1000) } }, signal);
-    return granted && new Lease(granted.leaseId!, granted.ttl! * 1000, sentAt);
+    const toLease = (granted: Event | undefined) => granted && new Lease(granted.leaseId!, granted.ttl! * 1000, sentAt);
+    const onLate = (late: Promise<Event | undefined>) => void this.#finishBeforeClose(this.#adopt(late.then(toLease), ttlMs));
+    return toLease(await this.session.call({ grant: { leaseId: this.#createId(), ttl: Math.ceil(ttlMs / 1000) } }, signal, onLate));
+  }
+
+  /** The lease of a cancelled call would count against the application's budget until it expires. */
+  async #adopt(late: Promise<Lease | undefined>, ttlMs: number): Promise<void> {
+    const lease = await late;
+    if (lease) {
+      await (this.#isClosed ? this.revoke(lease) : this.addSpare(this.#keep(lease), ttlMs, ""));
+    }
   }
 
   async #grantAt(address: string, ttlMs: number, signal: AbortSignal): Promise<Lease> {

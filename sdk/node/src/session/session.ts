@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers";
 import type { Http } from "../connection/http.js";
-import { CoordinationError, UnavailableError } from "../errors.js";
+import { CoordinationError, ignore, UnavailableError } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after, now } from "../time.js";
 import { Fallback } from "./fallback.js";
@@ -44,26 +44,28 @@ export class Session {
     this.#placement.count(ticket.key);
   }
 
-  /** Runs a call once on the current link. Returns nothing if another member may succeed. */
-  async call(call: LeaseCall, signal?: AbortSignal): Promise<Event | undefined> {
+  /**
+   * Runs a call once on the current link. Returns nothing if another member may succeed.
+   * @param onLate Receives the result if the signal aborts after the call was sent.
+   */
+  async call(call: LeaseCall, signal?: AbortSignal, onLate?: (late: Promise<Event | undefined>) => void): Promise<Event | undefined> {
     signal?.throwIfAborted();
     const [ticket, changed] = [new Ticket("", Infinity, undefined, call), new Condition()];
     ticket.onChange = () => changed.notify();
     this.change().begin(ticket);
     try {
-      if (!(await changed.until(() => ticket.stage === "ended", signal, this.#http.requestTimeoutMs + this.#http.attemptTimeoutMs))) {
-        throw this.describeOutage(ticket);
+      await this.#untilEnded(ticket, changed, signal);
+    } catch (error) {
+      if (onLate && (ticket.number !== 0 || ticket.result)) {
+        onLate(this.#untilEnded(ticket, changed).then(() => this.#finish(ticket)).catch(ignore));
+      } else {
+        this.change().tickets.forget(ticket);
       }
 
-      const failure = ticket.result?.failure;
-      if (failure && isRefusal(failure)) {
-        throw toError(failure);
-      }
-
-      return failure ? undefined : ticket.result;
-    } finally {
-      this.change().tickets.forget(ticket);
+      throw error;
     }
+
+    return this.#finish(ticket);
   }
 
   /** Returns the machine for a change. All changes of one turn of the event loop share a message. */
@@ -99,6 +101,24 @@ export class Session {
   close(): void {
     this.#machine.stop();
     this.#flush();
+  }
+
+  #untilEnded(ticket: Ticket, changed: Condition, signal?: AbortSignal): Promise<boolean> {
+    return changed.until(() => ticket.stage === "ended", signal, this.#http.requestTimeoutMs + this.#http.attemptTimeoutMs);
+  }
+
+  #finish(ticket: Ticket): Event | undefined {
+    if (ticket.stage !== "ended") {
+      this.change().tickets.forget(ticket);
+      throw this.describeOutage(ticket);
+    }
+
+    const failure = ticket.result?.failure;
+    if (failure && isRefusal(failure)) {
+      throw toError(failure);
+    }
+
+    return failure ? undefined : ticket.result;
   }
 
   #flush(): void {

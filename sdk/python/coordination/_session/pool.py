@@ -13,6 +13,7 @@ from .._tasks import spawn, within
 from .._time import duration, now
 from .crashes import SessionFile
 from .leases import Ending, Lease
+from .messages import Event, Operation
 from .session import Session
 
 T = TypeVar("T")
@@ -41,10 +42,11 @@ class LeasePool:
     def __init__(self, http: Http, session: Session, directory: str | os.PathLike[str] | None) -> None:
         self._http, self._session, self._directory = http, session, directory
         self._spares: list[_Spare] = []
-        self._revocations: set[asyncio.Task[None]] = set()
+        self._unfinished: set[asyncio.Task[None]] = set()
         self._file: SessionFile | None = None
         self._recovery: asyncio.Task[bool] | None = None
         self._sweeping: asyncio.Task[None] | None = None
+        self._is_closed = False
 
     def take_spare(self, ttl: float, queue: str) -> Lease | None:
         """Prefers the queue's last lease, because each new key stays in the members' index until a compaction."""
@@ -58,11 +60,7 @@ class LeasePool:
     async def grant(self, ttl: float) -> Lease:
         self._recovery = self._recovery or spawn(within(_REVOCATIONS_SECONDS, spawn(self._recover())))
         await asyncio.shield(self._recovery)
-        lease = await self._send(lambda: self._grant_by_session(ttl), lambda address: self._grant_at(address, ttl))
-        if self._file:
-            self._file.add(lease.id)
-        self._session.change().keep(lease)
-        return lease
+        return self._keep(await self._send(lambda: self._grant_by_session(ttl), lambda address: self._grant_at(address, ttl)))
 
     def add_spare(self, lease: Lease, ttl: float, queue: str) -> None:
         """Keeps a lease that has no key, and for which no request can create one."""
@@ -82,10 +80,7 @@ class LeasePool:
         self._session.change().drop(lease)
         if self._file:
             self._file.remove(lease.id)
-        revocation = spawn(self._revoke(lease.id, lease.ending))
-        self._revocations.add(revocation)
-        revocation.add_done_callback(self._revocations.discard)
-        return revocation
+        return self._finish_before_close(spawn(self._revoke(lease.id, lease.ending)))
 
     def disable_crash_proof(self) -> None:
         """Called when work outlives this process. The next process must not revoke its leases."""
@@ -93,13 +88,25 @@ class LeasePool:
             self._file.discard()
 
     async def close(self) -> None:
+        self._is_closed = True
         while self._spares:
             self.revoke(self._spares.pop().lease)
-        if self._revocations:
-            await asyncio.wait(self._revocations, timeout=_REVOCATIONS_SECONDS)
+        if self._unfinished:
+            await asyncio.wait(self._unfinished, timeout=_REVOCATIONS_SECONDS)
         if self._file:
             self._file.close()
             self._file = None
+
+    def _keep(self, lease: Lease) -> Lease:
+        if self._file:
+            self._file.add(lease.id)
+        self._session.change().keep(lease)
+        return lease
+
+    def _finish_before_close(self, step: "asyncio.Task[None]") -> "asyncio.Task[None]":
+        self._unfinished.add(step)
+        step.add_done_callback(self._unfinished.discard)
+        return step
 
     async def _send(self, by_session: Callable[[], Awaitable[T | None]], by_http: Callable[[str], Awaitable[T]]) -> T:
         """Uses the session, and HTTP while that connects or fails. A call that has waited for an HTTP connection checks again."""
@@ -116,9 +123,20 @@ class LeasePool:
         return secrets.randbits(63) | 1 << 32 if self._file else 0
 
     async def _grant_by_session(self, ttl: float) -> Lease | None:
+        def to_lease(granted: Event | None) -> Lease | None:
+            return Lease(granted.lease_id, granted.ttl, sent_at) if granted else None
+
+        async def adopt(late: Awaitable[Event | None]) -> None:
+            """The lease of a cancelled call would count against the application's budget until it expires."""
+            lease = to_lease(await late)
+            if lease and self._is_closed:
+                await self.revoke(lease)
+            elif lease:
+                self.add_spare(self._keep(lease), ttl, "")
+
         sent_at = now()
-        granted = await self._session.call({"grant": {"lease_id": self._create_id(), "ttl": math.ceil(ttl)}})
-        return Lease(granted.lease_id, granted.ttl, sent_at) if granted else None
+        grant: Operation = {"grant": {"lease_id": self._create_id(), "ttl": math.ceil(ttl)}}
+        return to_lease(await self._session.call(grant, lambda late: self._finish_before_close(spawn(adopt(late)))))
 
     async def _grant_at(self, address: str, ttl: float) -> Lease:
         sent_at = now()

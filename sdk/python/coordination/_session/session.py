@@ -1,11 +1,12 @@
 import asyncio
 import math
 import random
+from collections.abc import Awaitable, Callable
 from functools import partial
 
 from .._connection.http import Http
 from .._errors import CancelledError, UnavailableError
-from .._tasks import Condition
+from .._tasks import Condition, spawn
 from .._time import now
 from .fallback import Fallback
 from .machine import TICKS_PER_SECOND, Link, Machine
@@ -36,20 +37,22 @@ class Session:
     def grants_leases(self) -> bool:
         return self.is_connected and self._machine.link is self._granting_link
 
-    async def call(self, call: Operation) -> Event | None:
-        """Runs a call once on the current link. Returns None if another member may succeed."""
+    async def call(self, call: Operation, on_late: Callable[[Awaitable[Event | None]], object] | None = None) -> Event | None:
+        """Runs a call once on the current link. Returns None if another member may succeed.
+
+        :param on_late: Receives the result if the task is cancelled after the call was sent.
+        """
         ticket, changed = Ticket("", math.inf, call=call), Condition()
         ticket.on_change = changed.notify
         self.change().begin(ticket)
         try:
-            if not await changed.until(lambda: ticket.end, self._http.request_timeout + self._http.attempt_timeout):
-                raise self.describe_outage(ticket)
-            failure = ticket.result.failure if ticket.result else None
-            if failure and failure.is_refusal:
-                raise failure.to_error()
-            return None if failure else ticket.result
-        finally:
-            self.change().tickets.forget(ticket)
+            return await self._finish(ticket, changed)
+        except asyncio.CancelledError:
+            if on_late and (ticket.number or ticket.result):
+                on_late(spawn(self._finish(ticket, changed)))
+            else:
+                self.change().tickets.forget(ticket)
+            raise
 
     def change(self) -> Machine:
         """Returns the machine for a change. All changes of one turn of the event loop share a message."""
@@ -77,6 +80,15 @@ class Session:
     def close(self) -> None:
         self._machine.stop()
         self._flush()
+
+    async def _finish(self, ticket: Ticket, changed: Condition) -> Event | None:
+        if not await changed.until(lambda: ticket.end, self._http.request_timeout + self._http.attempt_timeout):
+            self.change().tickets.forget(ticket)
+            raise self.describe_outage(ticket)
+        failure = ticket.result.failure if ticket.result else None
+        if failure and failure.is_refusal:
+            raise failure.to_error()
+        return None if failure else ticket.result
 
     def _flush(self) -> None:
         machine, self._is_scheduled = self._machine, False
