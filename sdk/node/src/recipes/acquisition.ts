@@ -4,7 +4,7 @@ import { type Context, TTL_MS_MAX } from "../context.js";
 import { hasStatus, ignore, RefusedError, UnavailableError } from "../errors.js";
 import { toError } from "../session/messages.js";
 import { timedOut, withAny } from "../signals.js";
-import { backoffMs, checkMs, now, pause } from "../time.js";
+import { backoffMs, checkMs, now, pause, within } from "../time.js";
 import { awaitDelay, writeMarker } from "./delay.js";
 import { findHolds } from "./flow.js";
 import { describeProcess } from "./holder.js";
@@ -37,6 +37,8 @@ export interface CampaignOptions extends AcquireOptions {
 /** One wait for a lock or, with a proposal, for a leadership. It starts again at the end of the queue when it loses its position. */
 export class Acquisition {
   readonly maxHoldMs: number | undefined;
+  /** Set when it has given up. It ends when the key has left the queue, which can be after the end of `run`. */
+  leaving: Promise<void> | undefined;
   readonly #name: string;
   readonly #grant: string;
   readonly #ttlMs: number;
@@ -81,7 +83,7 @@ export class Acquisition {
         const isHeld = await this.#wait(position, signal);
         signal.throwIfAborted();
         if (position.check() > 0) {
-          return isHeld ? position : await position.leave().then(() => null);
+          return isHeld ? position : await this.#giveUp(position).then(() => null);
         }
 
         if (position.ticket.end === "refused") {
@@ -94,8 +96,7 @@ export class Acquisition {
         }
       } catch (error) {
         if (signal.aborted || !this.#prepareRetry(error, position)) {
-          const leaving = position?.leave();
-          await (error instanceof UnavailableError ? undefined : leaving);
+          await (error instanceof UnavailableError ? void position?.leave() : position && this.#giveUp(position));
           const advice = `an application needs the grant '${this.#grant}'`;
           const lacksGrant = hasStatus(error, 403) && (error as Error).message.endsWith("permission denied");
           throw lacksGrant ? new RefusedError(403, `${(error as Error).message}; ${advice}`) : error;
@@ -106,6 +107,11 @@ export class Acquisition {
       await (this.context.session.isConnected ? left : undefined);
       await pause(this.#hasWaited && position?.ticket.token ? 0 : backoffMs(failures), signal);
     }
+  }
+
+  /** During an outage, the caller does not wait for a failover. */
+  async #giveUp(position: Position): Promise<void> {
+    await within(this.context.http.attemptTimeoutMs / 3, (this.leaving = position.leave()));
   }
 
   async #createPosition(signal: AbortSignal): Promise<Position> {

@@ -48,9 +48,12 @@ export class Holds {
 
       return lock;
     } finally {
-      letExit();
-      this.#waits--;
-      this.#changed.notify();
+      const end = () => {
+        letExit();
+        this.#waits--;
+        this.#changed.notify();
+      };
+      void (acquisition.leaving ? acquisition.leaving.then(end) : end());
     }
   }
 
