@@ -24,6 +24,8 @@ export class Endpoints {
   readonly tls: ConnectionOptions["tls"];
   readonly pin: ClusterPin;
   all: string[];
+  /** The addresses that members advertise. Any other can be a balancer. */
+  members: string[] = [];
   /** The member for the next call. */
   current: string;
   readonly #configured: string[];
@@ -73,7 +75,8 @@ export class Endpoints {
     const isReachable = (address: string) => address.split(":")[0] === known.split(":")[0] && isLoopback(address) === isLoopback(known);
     const addresses = advertised.map((urls) => urls.find((address) => this.#configured.includes(address)) ?? urls.find(isReachable));
     addresses.forEach((address, index) => address && this.pin.locate(members[index]!.id, address));
-    const all = [...new Set([...this.#configured, ...addresses.flatMap((address) => address ?? [])])];
+    this.members = addresses.flatMap((address) => address ?? []);
+    const all = [...new Set([...this.#configured, ...this.members])];
     if (all.join() !== this.all.join()) {
       this.all = all;
       this.pin.setEndpointCount(all.length);

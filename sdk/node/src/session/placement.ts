@@ -36,7 +36,7 @@ export class Placement {
     if (this.#acquisitions === BUSY_ACQUISITIONS) {
       const time = now();
       this.#acquisitions = 0;
-      if (time - this.#countedSince <= BUSY_MS && time >= this.#nextSearchAt && this.http.endpoints.all.length > 1) {
+      if (time - this.#countedSince <= BUSY_MS && time >= this.#nextSearchAt && this.http.endpoints.members.length > 1) {
         this.#nextSearchAt = time + SEARCH_INTERVAL_MS;
         void this.#search(this.#keys.map((sample) => Buffer.from(sample)));
       }
@@ -45,7 +45,8 @@ export class Placement {
 
   /** It asks the current member first, so a session at the leader needs one request. */
   async #search(keys: Buffer[]): Promise<void> {
-    for (const address of this.http.endpoints.rank()) {
+    const { endpoints } = this.http;
+    for (const address of endpoints.rank().filter((one) => endpoints.members.includes(one))) {
       if (await this.#leadsAll(address, keys).catch(() => false)) {
         this.onLeader(address);
         return;

@@ -1,6 +1,8 @@
 // Checks that a busy session moves to the leader of its locks, and loses nothing on the way. The argument is the endpoints.
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { subscribe } from "node:diagnostics_channel";
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { Client } from "coordination-client";
 
@@ -39,6 +41,19 @@ for (let burst = 0; burst < 8; burst++) {
   await Promise.all([pause(250), ...Array.from({ length: 100 }, (_, caller) => work(`busy/${caller}`))]);
 }
 
+// Behind balancers, a search and a session can reach different members.
+const balancers = others.map((url) => createServer((socket) => {
+  const member = connect(new URL(url).port, "127.0.0.1");
+  [socket, member].forEach((one) => one.on("error", () => {}).unref());
+  socket.pipe(member).pipe(socket);
+}).listen(0, "127.0.0.1").unref());
+await Promise.all(balancers.map((balancer) => once(balancer, "listening")));
+const balanced = new Client({ endpoints: balancers.map((balancer) => `http://127.0.0.1:${balancer.address().port}`) });
+for (let burst = 0; burst < 8; burst++) {
+  await Promise.all(Array.from({ length: 512 }, (_, caller) => balanced.withLock(`busy/${caller}`, () => {})));
+}
+
+await balanced.close();
 deepEqual(searches, []);
 
 // Two callers share each name. They continue after the move, so that it happens with open operations.
