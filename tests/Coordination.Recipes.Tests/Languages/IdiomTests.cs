@@ -15,7 +15,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [Theory, InlineData("sigterm"), InlineData("unreleased"), InlineData("loss"), InlineData("leader"), InlineData("cancellations")]
     [InlineData("input"), InlineData("sizes"), InlineData("tracked"), InlineData("untracked"), InlineData("exit"), InlineData("resigned")]
     [InlineData("timeouts"), InlineData("holder"), InlineData("balanced"), InlineData("reasons"), InlineData("nested")]
-    [InlineData("confirmed")]
+    [InlineData("confirmed"), InlineData("leftovers")]
     public async Task A_case_passes_in_both_languages(string name)
     {
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
@@ -36,6 +36,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     }
 
     [Theory, InlineData("resumed"), InlineData("children"), InlineData("unscoped"), InlineData("executables"), InlineData("requests")]
+    [InlineData("silence")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 

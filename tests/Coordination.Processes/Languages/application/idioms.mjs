@@ -1,9 +1,10 @@
 // The ways in which Node programs use the client. The arguments are the name of a case and the endpoints.
 import { deepEqual, doesNotMatch, equal, match, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
+import { subscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
@@ -416,6 +417,51 @@ await {
     const attempts = Array.from({ length: 200 }, (_, ms) => client.withLock(name, () => 1, { signal: AbortSignal.timeout(ms) }));
     await Promise.allSettled(attempts);
     await (await other.tryLock(name, { waitMs: 10_000 })).release();
+  },
+
+  /** A client with its own TTL, by which the case finds its leases, cancels calls during their grants and fails many at once. */
+  async leftovers() {
+    const post = async (path, body) => (await fetch(endpoints.split(",")[0] + path, { method: "POST", body: JSON.stringify(body) })).json();
+    const [own, stop, paths] = [new Client({ endpoints, ttlMs: 601_000 }), new AbortController(), []];
+    const startAll = (work, options) => Array.from({ length: 20 }, (_, index) => own.withLock(`${name}-${index}`, work, options));
+    const held = await own.lock(name);
+    const cancelled = Promise.allSettled(startAll(() => {}, { signal: stop.signal }));
+    setImmediate(() => setImmediate(() => stop.abort()));
+    await cancelled;
+    subscribe("http.client.request.start", ({ request }) => paths.push(request.path));
+    await Promise.all(startAll(() => Promise.reject(new Error("declined"))).map((call) => rejects(call, /declined/)));
+    ok(!paths.includes("/v3/lease/revoke"));
+    await held.release();
+    await own.close();
+    const readTtl = async ({ ID }) => (await post("/v3/lease/timetolive", { ID })).grantedTTL;
+    while ((await Promise.all(((await post("/v3/lease/leases", {})).leases ?? []).map(readTtl))).includes("601"));
+  },
+
+  /** The member stays silent until the cancelled call has ended. A release would wait for twice the attempt timeout. */
+  async silence() {
+    const [sockets, stop] = [[], new AbortController()];
+    let isSilent = false;
+    server.on("connection", (socket) => {
+      const member = connect(new URL(endpoints.split(",")[0]).port, "127.0.0.1");
+      [socket, member].forEach((one) => one.on("error", () => {}).unref());
+      sockets.push(socket.pipe(member).pipe(socket));
+      void (isSilent && socket.cork());
+    });
+    const held = await other.lock(name);
+    const own = new Client({ endpoints: `http://127.0.0.1:${server.address().port}`, attemptTimeoutMs: 6000, ttlMs: 120_000 });
+    const waiter = own.lock(name, { signal: stop.signal });
+    while ((await other.holder(name)).waiters === 0);
+    isSilent = true;
+    sockets.forEach((socket) => socket.cork());
+    const began = performance.now();
+    stop.abort();
+    await rejects(waiter, { name: "AbortError" });
+    ok(performance.now() - began < 11_000);
+    isSilent = false;
+    sockets.forEach((socket) => socket.uncork());
+    await own.close();
+    equal((await other.holder(name)).waiters, 0);
+    await held.release();
   },
   async sizes() {
     const [names, value] = [Array.from({ length: 130 }, (_, index) => `${name}-${index}`.padEnd(255, "€")), "ä".repeat(2048)];

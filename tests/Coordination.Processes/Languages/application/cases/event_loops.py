@@ -1,7 +1,9 @@
 """asyncio and its cancellations."""
 
 import asyncio
+import json
 import threading
+import urllib.request
 from contextlib import suppress
 from unittest import mock
 
@@ -85,6 +87,23 @@ async def case_cancellations():
         attempts = (asyncio.wait_for(own.with_lock(name, lambda _: asyncio.sleep(0)), ms / 1000) for ms in range(1, 200))
         await asyncio.gather(*attempts, return_exceptions=True)
         assert await own.try_lock(name, wait=10)
+
+
+async def case_leftovers():
+    """A client with its own TTL, by which the case finds its leases, cancels calls during their grants."""
+    def post(path, body):
+        with urllib.request.urlopen(endpoints.split(",")[0] + path, json.dumps(body).encode()) as response:
+            return json.load(response)
+
+    async with AsyncClient(endpoints, ttl=602) as own, own.lock(name):
+        for _ in range(10):
+            calls = [asyncio.ensure_future(own.with_lock(f"{name}-{index}", lambda _: asyncio.sleep(0))) for index in range(20)]
+            await asyncio.wait(calls, timeout=0.002)
+            for call in calls:
+                call.cancel()
+            await asyncio.wait(calls)
+    while "602" in [post("/v3/lease/timetolive", one).get("grantedTTL") for one in post("/v3/lease/leases", {}).get("leases", [])]:
+        pass
 
 
 async def case_batch():
