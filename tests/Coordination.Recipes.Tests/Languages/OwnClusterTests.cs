@@ -102,11 +102,11 @@ public sealed class OwnClusterTests
         string[] urls = [.. own.Urls.Reverse().Select(url => url.Replace("127.0.0.1", host, StringComparison.Ordinal))];
         await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([.. urls], Timeout: 3), async workers =>
         {
-            await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"before-{worker}")));
+            await UntilHeldAsync(workers, "before");
             await RemoveSecondMemberAsync(own);
 
             // The sessions move to the remaining member, which sends its list first.
-            await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"after-{worker}")));
+            await UntilHeldAsync(workers, "after");
             string[] flags = [];
             await using var other = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => flags };
             await own.Kill(0, Cancelled);
@@ -188,6 +188,10 @@ public sealed class OwnClusterTests
         Directory.CreateDirectory(target.DataDirectoryOf(0));
         await ClientPackages.RunAsync("cp", "--archive", $"{source.DataDirectoryOf(0)}/.", target.DataDirectoryOf(0));
     }
+
+    /// <summary>On a busy machine, a new cluster can miss the workers' short timeout. Their result is then not a token.</summary>
+    private static Task UntilHeldAsync(Worker[] workers, string name) => Task.WhenAll(workers.Select(worker =>
+        Eventually.Succeeds(() => worker.HoldAsync($"{name}-{worker}"), WaitOptions.Despite<FormatException>())));
 
     private static Task UntilServedAsync(Worker[] workers) =>
         Task.WhenAll(workers.Select(static worker => Eventually.Equal("", () => worker.RunAsync("leader", "a"))));
