@@ -56,7 +56,7 @@ part ordinary-load build 'a cluster of the documented size, with a member down a
 part long-locks build 'locks under faults' 'explicit Recipes LockTortureTests'
 part lock-upgrade 'build previous' 'locks of old and new clients and etcdctl, also through HAProxy, during an upgrade' \
     'explicit Recipes UpgradeTortureTests UpgradeContractTests'
-part node-speed build 'the Node client against redlock' 'explicit Recipes RedlockTrial'
+part node-speed build 'the Node client under load, and against redlock' 'explicit Recipes PlacementTests RedlockTrial'
 part long-sessions build '10,000 seeds of the session and of the lock protocol' \
     'SESSION_SEEDS=10000 LOCK_SEEDS=10000 run_program Api --filter-class "*.SessionSimulationTests" "*.LockSimulationTests"'
 part long-watches build 'watches under faults' 'explicit Client WatchRunTests'

@@ -5,7 +5,8 @@ namespace Coordination.Recipes.Tests.Languages;
 [Trait("Tier", "System")]
 public sealed class PlacementTests
 {
-    [Fact]
+    /// <summary>It needs over 500 locks per second, so it runs alone.</summary>
+    [Fact(Explicit = true)]
     public async Task A_busy_session_of_Node_moves_to_the_leader_of_its_locks_and_keeps_them()
     {
         await ClientPackages.PrepareAsync();
