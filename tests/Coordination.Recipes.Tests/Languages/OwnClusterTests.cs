@@ -106,7 +106,7 @@ public sealed class OwnClusterTests
             await RemoveSecondMemberAsync(own);
 
             // The sessions move to the remaining member, which sends its list first.
-            await UntilHeldAsync(workers, "after");
+            await Task.WhenAll(workers.Select(static worker => worker.HoldAsync($"after-{worker}")));
             string[] flags = [];
             await using var other = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => flags };
             await own.Kill(0, Cancelled);
