@@ -46,12 +46,12 @@ export class Client implements AsyncDisposable {
 
   /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
-    return (await this.#acquire(name, undefined, Infinity, options, new Caller(Client.prototype.lock)))!;
+    return (await this.#acquire(name, undefined, Infinity, options, new Caller("lock")))!;
   }
 
   /** Acquires the lock if it becomes available within `waitMs` (0). Returns null if another process still holds it. */
   async tryLock(name: string, options: LockOptions & { waitMs?: number } = {}): Promise<Lock | null> {
-    return this.#acquire(name, undefined, options.waitMs ?? 0, options, new Caller(Client.prototype.tryLock));
+    return this.#acquire(name, undefined, options.waitMs ?? 0, options, new Caller("tryLock"));
   }
 
   /** Returns the holder of a lock, or null. The lock can have another holder when the call returns. */
@@ -79,7 +79,7 @@ export class Client implements AsyncDisposable {
       throw new TypeError("the value of a candidate must be a string");
     }
 
-    return (await this.#acquire(name, value ?? "", Infinity, options, new Caller(Client.prototype.campaign)))!;
+    return (await this.#acquire(name, value ?? "", Infinity, options, new Caller("campaign")))!;
   }
 
   /** Returns the leader of an election, or null. */
@@ -141,7 +141,7 @@ export class Client implements AsyncDisposable {
    * to end. It releases only the locks that the calling function has acquired itself, and only if the program handles no stop signal.
    */
   close(): Promise<void> {
-    return (this.#closed ??= this.#close(new Caller(Client.prototype.close)));
+    return (this.#closed ??= this.#close(new Caller("close")));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -2,6 +2,7 @@ import { segment } from "../connection/http.js";
 import { put } from "../connection/store.js";
 import { type Context, TTL_MS_MAX } from "../context.js";
 import { hasStatus, ignore, RefusedError, UnavailableError } from "../errors.js";
+import type { Lease } from "../session/leases.js";
 import { toError } from "../session/messages.js";
 import { timedOut, withAny } from "../signals.js";
 import { backoffMs, checkMs, now, pause, within } from "../time.js";
@@ -40,6 +41,7 @@ export class Acquisition {
   /** Set when it has given up. It ends when the key has left the queue, which can be after the end of `run`. */
   leaving: Promise<void> | undefined;
   readonly #name: string;
+  readonly #queue: string;
   readonly #grant: string;
   readonly #ttlMs: number;
   readonly #delayMs: number;
@@ -57,6 +59,7 @@ export class Acquisition {
     segment(name);
     checkLengths(name, proposal ?? "");
     this.#name = prefix + name;
+    this.#queue = `${this.#name}/`;
     this.#grant = `${isLock ? "lock" : "campaign"} ${name}`;
     this.#ttlMs = checkMs("ttlMs", options.ttlMs ?? context.ttlMs, 1000, TTL_MS_MAX);
     this.#delayMs = checkMs("lockDelayMs", options.lockDelayMs ?? 0, 0, TTL_MS_MAX);
@@ -79,7 +82,8 @@ export class Acquisition {
       let position: Position | undefined;
       try {
         signal.throwIfAborted();
-        position = await this.#createPosition(signal);
+        const spare = this.proposal === undefined ? this.context.leases.takeSpare(this.#ttlMs, this.#queue) : undefined;
+        position = this.#createPosition(spare ?? (await this.context.leases.grant(this.#ttlMs, signal)));
         const isHeld = await this.#wait(position, signal);
         signal.throwIfAborted();
         if (position.check() > 0) {
@@ -114,14 +118,12 @@ export class Acquisition {
     await within(this.context.http.attemptTimeoutMs / 3, (this.leaving = position.leave()));
   }
 
-  async #createPosition(signal: AbortSignal): Promise<Position> {
-    const { leases } = this.context;
-    const queue = `${this.#name}/`;
+  #createPosition(lease: Lease): Position {
+    const queue = this.#queue;
     const value = this.proposal ?? describeProcess(this.#holds);
     const delayMarker = this.#namesMarker ? `${this.#name}.delay` : "";
     const spareTtlMs = this.proposal === undefined ? this.#ttlMs : undefined;
-    const lease = (spareTtlMs && leases.takeSpare(spareTtlMs, queue)) || (await leases.grant(this.#ttlMs, signal));
-    const acquire = { key: queue + lease.id.toString(16), value, leaseId: lease.id, queue, delayMarker, isTry: now() >= this.#deadline };
+    const acquire = { key: queue + lease.hexId, value, leaseId: lease.id, queue, delayMarker, isTry: now() >= this.#deadline };
     return new Position(this.context, lease, acquire, spareTtlMs);
   }
 
@@ -142,7 +144,7 @@ export class Acquisition {
     }
 
     if (this.proposal !== undefined && ticket.stage !== "ended") {
-      const { key, value } = (position.described = { key: `${this.#name}.holders/${lease.id.toString(16)}`, value: describeProcess() });
+      const { key, value } = (position.described = { key: `${this.#name}.holders/${lease.hexId}`, value: describeProcess() });
       position.description = store.commit([], [put(key, value, lease.id)]).catch(ignore);
       void followSuccession(position, this.#name);
     }

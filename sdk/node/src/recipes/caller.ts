@@ -6,14 +6,11 @@ let isListening = false;
 
 /** The application's function that calls a method of the client. */
 export class Caller {
-  /** V8 resolves its frames when it is first read. Only a close needs that. */
-  readonly #trace = { stack: [] as NodeJS.CallSite[] };
+  /** V8 resolves the frames of an error when they are first read, which only a close does. `captureStackTrace` is slower. */
+  readonly #trace: Error;
 
-  constructor(method: (...values: never[]) => unknown) {
-    // Each further frame makes the capture slower, so this uses no callback.
-    const formatter = setStackFormatter(keepSites);
-    Error.captureStackTrace(this.#trace, method);
-    setStackFormatter(formatter);
+  constructor(readonly method: string) {
+    this.#trace = new Error();
     watchSignalHandlers();
   }
 
@@ -26,9 +23,11 @@ export class Caller {
   /** Outer functions prove nothing: requests share them, and a timeout ends them while the inner one still works. */
   #findFunction(): string | undefined {
     const formatter = setStackFormatter(keepSites);
-    const sites = this.#trace.stack;
+    const sites = this.#trace.stack as unknown;
     setStackFormatter(formatter);
-    const site = Array.isArray(sites) ? sites.find((one) => !/^node:|node_modules/.test(one.getFileName() ?? "node:")) : undefined;
+    const frames: NodeJS.CallSite[] = Array.isArray(sites) ? sites : [];
+    const method = frames.findIndex((one) => one.getFunctionName() === this.method);
+    const site = method < 0 ? undefined : frames.slice(method + 1).find((one) => !/^node:|node_modules/.test(one.getFileName() ?? "node:"));
     return site && `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
   }
 }

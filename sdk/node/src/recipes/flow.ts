@@ -15,6 +15,10 @@ export function runInFlow<T>(lock: Lock, work: (lock: Lock) => T): T {
 
 /** Returns the keys and fencing tokens of the caller's locks, or nothing. With long names, only the innermost ones fit. */
 export function findHolds(): Record<string, string> | undefined {
+  if (!flow.getStore()) {
+    return undefined;
+  }
+
   const holds = findLocks().map((lock) => [lock.key, `${lock.fencingToken}`]);
   while (holds.length > 0 && Buffer.byteLength(JSON.stringify(holds)) > HOLDS_BYTES_MAX) {
     holds.shift();

@@ -2,14 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { segment } from "../connection/http.js";
-import { fieldsOf, isCreatedAt, put } from "../connection/store.js";
+import { fieldsOf } from "../connection/store.js";
 import type { Context } from "../context.js";
-import { ignore, LockLostError } from "../errors.js";
-import { after, now } from "../time.js";
-import type { Lock } from "./lock.js";
-
-/** Shorter holds cost no second write. */
-const DESCRIBED_AFTER_MS = 1000;
 
 const host = hostname();
 const processId = randomBytes(6).toString("hex");
@@ -40,31 +34,6 @@ export function describeProcess(holds?: Record<string, string>): string {
   }
 
   return holds ? JSON.stringify({ ...JSON.parse(described.text), holds }) : described.text;
-}
-
-/** Publishes the time of the acquisition, by which the doctor finds stuck locks, and signals work that exceeds its maximum hold time. */
-export function superviseHold(lock: Lock, maxHoldMs: number | undefined): void {
-  const { context, lease, described: own } = lock.position;
-  const acquired = new Date();
-  const deadline = now() + (maxHoldMs ?? Infinity);
-  const describe = () => {
-    const maxHoldSeconds = maxHoldMs === Infinity ? -1 : maxHoldMs && maxHoldMs / 1000;
-    const value = JSON.stringify({ ...JSON.parse(own.value), acquired, maxHoldSeconds });
-    const write = () => context.store.commit([isCreatedAt(lock.key, lock.fencingToken)], [put(own.key, value, lease.id)]);
-    context.descriptions.run(async () => lock.remainingMs > 0 && write()).catch(ignore);
-  };
-  lock.checkLimit = () => {
-    if (now() >= deadline && !lock.overdue && lock.remainingMs > 0) {
-      lock.overdue = new LockLostError(`${lock.key} has exceeded its maxHoldMs of ${maxHoldMs}; it stays held until its work ends`);
-      lease.ending ??= { reason: "failed", detail: "it exceeded its maximum hold time" };
-      lock.stop(lock.overdue);
-      context.warn(lock.overdue.message);
-    }
-  };
-  const check = () => void (now() < deadline ? (stopLimit = after(deadline - now(), check)) : lock.checkLimit?.());
-  let stopLimit = after(maxHoldMs ?? Infinity, check);
-  const stopDescription = after(DESCRIBED_AFTER_MS, describe);
-  lock.beforeRelease.push(async () => void [stopLimit(), stopDescription()]);
 }
 
 export async function findHolder({ store }: Context, name: string, signal: AbortSignal): Promise<LockHolder | null> {

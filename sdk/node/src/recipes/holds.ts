@@ -6,7 +6,6 @@ import { within } from "../time.js";
 import type { Acquisition } from "./acquisition.js";
 import type { Caller } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
-import { superviseHold } from "./holder.js";
 import { Lock } from "./lock.js";
 
 /** `close` waits this long for a lock without a scope. Its holder may never call `release`. */
@@ -33,7 +32,7 @@ export class Holds {
         return null;
       }
 
-      const lock: Lock = new Lock(position, () => {
+      const lock: Lock = new Lock(position, acquisition.proposal === undefined ? acquisition.maxHoldMs : undefined, () => {
         if (this.#locks.delete(lock) && this.#locks.size === 0) {
           setExitHandler(this.#onExit, false);
         }
@@ -41,7 +40,6 @@ export class Holds {
         this.#changed.notify();
       });
       lock.caller = caller;
-      superviseHold(lock, acquisition.proposal === undefined ? acquisition.maxHoldMs : undefined);
       if (this.#locks.add(lock).size === 1) {
         setExitHandler(this.#onExit, true);
       }

@@ -7,6 +7,7 @@ import { watchChildren } from "./children.js";
 import { type Job, Jobs } from "./jobs.js";
 import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
+import { Supervisor } from "./supervisor.js";
 
 const RELEASED = new CoordinationError("the lock was released");
 
@@ -30,9 +31,6 @@ export class Lock implements AsyncDisposable {
   /** @internal Set when it has exceeded its maximum hold time. */
   overdue: LockLostError | undefined;
 
-  /** @internal Sets `overdue`. No timer does that while the event loop is blocked. */
-  checkLimit: (() => void) | undefined;
-
   /** @internal Steps that precede the release. They never reject. */
   readonly beforeRelease: (() => Promise<unknown>)[] = [];
 
@@ -41,6 +39,9 @@ export class Lock implements AsyncDisposable {
 
   /** @internal */
   readonly jobs: Jobs;
+
+  /** @internal */
+  readonly supervisor: Supervisor;
 
   /** @internal Whether a process or worker thread runs that has started while it was held. */
   readonly hasChildren = watchChildren();
@@ -54,11 +55,12 @@ export class Lock implements AsyncDisposable {
   #explaining: Promise<void> | undefined;
 
   /** @internal */
-  constructor(position: Position, onEnd: () => void) {
+  constructor(position: Position, maxHoldMs: number | undefined, onEnd: () => void) {
     this.fencingToken = position.ticket.token;
     this.key = position.ticket.key;
     this.position = position;
     this.jobs = new Jobs(position.context, this.key, (error) => isCausedBy(this.#stop?.signal, error));
+    this.supervisor = new Supervisor(this, maxHoldMs);
     this.#onEnd = onEnd;
     this.#letExit = position.context.retain();
     position.onLoss = () => this.#lose();
@@ -84,7 +86,7 @@ export class Lock implements AsyncDisposable {
 
   /** Whether the work must stop. Unlike the signal's event, it is also right while the event loop is blocked. */
   get isLost(): boolean {
-    this.checkLimit?.();
+    this.supervisor.checkLimit();
     return this.remainingMs === 0 || this.#stopped !== undefined;
   }
 
@@ -124,10 +126,10 @@ export class Lock implements AsyncDisposable {
    */
   release(): Promise<void> {
     this.position.check();
-    this.checkLimit?.();
+    this.supervisor.checkLimit();
     this.isScoped = true;
     this.stop(RELEASED);
-    return (this.#releasing ??= this.position.context.retaining(this.#release()));
+    return (this.#releasing ??= this.#release());
   }
 
   /** `await using` reads this when its scope begins. */
@@ -150,19 +152,25 @@ export class Lock implements AsyncDisposable {
   }
 
   async #release(): Promise<void> {
-    await this.jobs.close();
-    this.position.check();
-    this.position.onLoss = undefined;
-    for (const step of this.beforeRelease) {
-      await step();
-    }
+    const letExit = this.position.context.retain();
+    try {
+      await this.jobs.close();
+      this.position.check();
+      this.position.onLoss = undefined;
+      this.supervisor.stop();
+      for (const step of this.beforeRelease) {
+        await step();
+      }
 
-    await this.position.leave();
-    if (this.#explaining) {
-      await this.#explaining;
-    }
+      await this.position.leave();
+      if (this.#explaining) {
+        await this.#explaining;
+      }
 
-    this.#onEnd();
+      this.#onEnd();
+    } finally {
+      letExit();
+    }
   }
 
   #lose(): void {

@@ -19,6 +19,8 @@ export function getPatienceMs(ttlMs: number, attemptMs: number, lateLinks: numbe
 
 /** A lease with its deadline, which counts from the sending of the last successful request. An ended lease stays ended. */
 export class Lease {
+  /** Its id as the last part of a key. */
+  readonly hexId: string;
   /** The reason for its end. */
   cause: string | undefined;
   /** Set if its end is no ordinary release. */
@@ -34,6 +36,7 @@ export class Lease {
   onEnd: (() => void) | undefined;
 
   constructor(readonly id: bigint, readonly ttlMs: number, sentAt: number) {
+    this.hexId = id.toString(16);
     this.validUntil = sentAt + ttlMs * TRUSTED_SHARE;
     this.dueAt = sentAt + ttlMs / 3;
   }

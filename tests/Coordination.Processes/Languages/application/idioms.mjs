@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { promisify } from "node:util";
+import { inspect, promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { Client, LockBusyError, LockLostError } from "coordination-client";
 
@@ -77,9 +77,9 @@ await {
     await (await other.tryLock(name)).release();
   },
   async resigned() {
-    // Programs for release 0.3 resign by closing the client.
+    // Programs for release 0.3 resign by closing the client. Logging a lock must not change that.
     const own = new Client({ endpoints });
-    await Promise.all([own.campaign(name, "me"), own.lock(name), own.tryLock(`${name}-2`)]);
+    inspect(await Promise.all([own.campaign(name, "me"), own.lock(name), own.tryLock(`${name}-2`)]), { depth: 3 });
     await own.close();
     equal(await other.leader(name), null);
     await Promise.all([name, `${name}-2`].map(async (one) => (await other.tryLock(one)).release()));
