@@ -8,6 +8,13 @@ namespace Coordination.Recipes.Tests.Languages;
 [Trait("Tier", "System")]
 public sealed class RedlockTrial
 {
+    /// <summary>Removes the settings of tests/short-runs.sh, which cost a busy server a tenth of its speed.</summary>
+    private static readonly string[] ShippedSettings =
+    [
+        "env", "-u", "DOTNET_TieredPGO", "-u", "DOTNET_TC_CallCountThreshold", "-u", "DOTNET_EnableWriteXorExecute",
+        "-u", "DOTNET_GCgen0size",
+    ];
+
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
@@ -15,7 +22,8 @@ public sealed class RedlockTrial
     {
         await ClientPackages.PrepareFrameworksAsync();
         var redis = await DebianPackage.Require("redis-server", command: "redis-server", Cancelled);
-        await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 3, Cancelled);
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator with { Runner = ShippedSettings }, size: 3);
+        await cluster.StartAll(Cancelled);
         string[] ports = [.. cluster.Urls.Select(static _ => $"{ReservedPorts.Next()}")];
         var servers = ports.Select((port, member) => Process.Start(redis, [
             "--bind", "127.0.0.1", "--port", port, "--dir", Path.GetDirectoryName(cluster.DataDirectoryOf(member))!,
