@@ -41,13 +41,12 @@ export function watchChildren(): () => boolean {
 }
 
 /**
- * Runs a function, and returns a wait for each process that it may have killed, with its descendants.
+ * Returns a wait for each process that the caller may kill next, with its descendants.
  * Libraries such as execa kill a few microtasks later, so the others end after one turn of the event loop.
  */
-export function findKilled(kill: () => void): { name: string; ended: Promise<void> }[] {
+export function expectKills(): { name: string; ended: Promise<void> }[] {
   const alive = [...running.keys()].filter((child) => child instanceof ChildProcess).filter((child) => child.pid && !child.killed);
   const trees = alive.map((child) => ({ child, descendants: findDescendants(child.pid!) }));
-  kill();
   return trees.map(({ child, descendants }) => ({
     name: describeChild(child),
     ended: setImmediate().then(() => (child.killed ? endTree(child, descendants) : undefined)),

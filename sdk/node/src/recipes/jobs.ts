@@ -5,7 +5,7 @@ import type { Context } from "../context.js";
 import { CoordinationError, ignore } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after } from "../time.js";
-import { describeChild, findKilled, followTree, reportKills } from "./children.js";
+import { describeChild, expectKills, followTree, reportKills } from "./children.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -65,7 +65,9 @@ export class Jobs {
 
   /** Aborts the lock's signal. `execFile` and its kin reject as soon as they have sent SIGTERM. */
   signal(abort: () => void): void {
-    findKilled(abort).forEach(({ name, ended }) => this.#add(name, ended));
+    // A listener can begin the release, which must already find these jobs.
+    expectKills().forEach(({ name, ended }) => this.#add(name, ended));
+    abort();
   }
 
   /** Waits without a time limit, and warns after the stop timeout. */

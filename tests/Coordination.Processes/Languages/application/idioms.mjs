@@ -153,7 +153,12 @@ await {
       const lock = await own.lock(name);
       await stubborn(lock).finally(() => lock.release());
     };
+    const releaseAtAbort = (lock) => {
+      lock.signal.addEventListener("abort", () => lock.release());
+      return stubborn(lock).finally(() => lock.release());
+    };
     for (const start of [
+      (own) => own.withLock(name, releaseAtAbort), async (own) => releaseAtAbort(await own.lock(name)),
       (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
       (own) => own.withLock(name, (lock) => killLater(lock, spawn(script('trap "" TERM;'), { shell: true }))),
       (own) => own.withLock(name, (lock) => Promise.race([lock.track(promisify(exec)(script())), stopped(lock)])),
