@@ -7,11 +7,13 @@ let isListening = false;
 /** The application's function that calls a method of the client. */
 export class Caller {
   /** V8 resolves the frames of an error when they are first read, which only a close does. `captureStackTrace` is slower. */
-  readonly #trace: Error;
+  readonly #trace: Error | undefined;
 
   constructor(readonly method: string) {
-    this.#trace = new Error();
     watchSignalHandlers();
+
+    // The capture costs a tenth of a busy client's rate, and no close uses it once the program handles signals.
+    this.#trace = handlesSignals() ? undefined : new Error();
   }
 
   /** Returns whether this call ends the function that made an earlier one. A signal can also wake it while its work still runs. */
@@ -23,7 +25,7 @@ export class Caller {
   /** Outer functions prove nothing: requests share them, and a timeout ends them while the inner one still works. */
   #findFunction(): string | undefined {
     const formatter = setStackFormatter(keepSites);
-    const sites = this.#trace.stack as unknown;
+    const sites = this.#trace?.stack as unknown;
     setStackFormatter(formatter);
     const frames: NodeJS.CallSite[] = Array.isArray(sites) ? sites : [];
     const method = frames.findIndex((one) => one.getFunctionName() === this.method);
