@@ -36,7 +36,7 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
 export function settleAtExit(context: Context, locks: Lock[]): void {
   const held = locks.filter((lock) => lock.remainingMs > 0);
   const hasProcesses = process.getActiveResourcesInfo().includes("ProcessWrap");
-  const mayContinue = (lock: Lock) => !lock.jobs.isEmpty || (!lock.isReleasing && (hasProcesses || lock.hasChildren()));
+  const mayContinue = (lock: Lock) => !lock.jobs.isEmpty || (!lock.isReleasing && (hasProcesses || lock.jobs.hasUntrackedChildren));
   if (held.some(mayContinue)) {
     context.leases.disableCrashProof();
   }

@@ -27,6 +27,7 @@ export function findHolds(): Record<string, string> | undefined {
   return holds.length > 0 ? Object.fromEntries(holds) : undefined;
 }
 
-function findLocks(): Lock[] {
+/** Returns the locks that the caller's flow holds. */
+export function findLocks(): Lock[] {
   return flow.getStore()?.filter((lock) => lock.remainingMs > 0) ?? [];
 }

@@ -62,9 +62,10 @@ export class Holds {
     this.#locks.forEach((lock) => !lock.isScoped && lock.caller && caller.ends(lock.caller) && void lock.release());
 
     // An empty event loop proves that no work runs, but only the second time: work can await this call, or start in `beforeExit`.
+    // It proves nothing about a child after `unref`.
     let onEmpty!: () => void;
     const empty = new Promise<void>((resolve) => (onEmpty = resolve));
-    const releaseAll = () => this.#locks.forEach((lock) => void lock.release());
+    const releaseAll = () => this.#locks.forEach((lock) => lock.jobs.hasUntrackedChildren || void lock.release());
     const resume = () => {
       onEmpty();
       setImmediate(() => this.#locks.size > 0 && process.once("beforeExit", releaseAll));

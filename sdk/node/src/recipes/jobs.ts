@@ -5,7 +5,7 @@ import type { Context } from "../context.js";
 import { CoordinationError, ignore } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after } from "../time.js";
-import { describeChild, expectKills, followTree, reportKills } from "./children.js";
+import { type Child, countStarts, findChildren, killListeners, observe, reportKills } from "./children.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -24,8 +24,10 @@ class Outcome<T> extends Promise<T> {
 
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and the processes that the lock's signal kills. */
 export class Jobs {
-  readonly #running = new Set<{ name: string }>();
+  readonly #running = new Set<{ name: string; child?: Child }>();
   readonly #changed = new Condition();
+  readonly #firstChild = countStarts();
+  #onKill: ((child: Child) => void) | undefined;
   #isClosed = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
@@ -33,6 +35,11 @@ export class Jobs {
 
   get isEmpty(): boolean {
     return this.#running.size === 0;
+  }
+
+  /** Whether a process or worker thread runs that has started while the lock was held, and is no job. */
+  get hasUntrackedChildren(): boolean {
+    return findChildren(this.#firstChild).some((child) => ![...this.#running].some((job) => job.child === child));
   }
 
   track(start: Job | (() => Job)): Job {
@@ -47,10 +54,9 @@ export class Jobs {
       throw error;
     }
 
-    const onKill = (child: ChildProcess, end: () => Promise<void>) => this.#isClosed || this.#add(describeChild(child), end());
-    const job = typeof start === "function" ? reportKills(start, onKill) : start;
+    const job = typeof start === "function" ? reportKills(start, (child) => this.#addChild(child)) : start;
     if (job instanceof ChildProcess || job instanceof Worker) {
-      this.#add(describeChild(job), followTree(job));
+      this.#addChild(observe(job));
       return job;
     }
 
@@ -63,11 +69,35 @@ export class Jobs {
     return Object.assign(this.#trackPromise(job), child);
   }
 
-  /** Aborts the lock's signal. `execFile` and its kin reject as soon as they have sent SIGTERM. */
-  signal(abort: () => void): void {
-    // A listener can begin the release, which must already find these jobs.
-    expectKills().forEach(({ name, ended }) => this.#add(name, ended));
-    abort();
+  /**
+   * Called once, before the lock's signal aborts. From now on, killed processes become jobs, because `execFile` and its kin reject as soon
+   * as they have sent SIGTERM.
+   * @param isCancelled Whether the work is cut short. Another signal with the same cause can then have killed them already.
+   */
+  expectKills(isCancelled: boolean): void {
+    // A listener can begin the release. Libraries such as execa kill a few microtasks later.
+    const earlier = new Set(findChildren().filter(({ handle }) => handle instanceof ChildProcess));
+    if (earlier.size > 0) {
+      this.#add("the listeners of its signal", setImmediate().then(() => earlier.clear()));
+    }
+
+    this.#onKill = (child) => {
+      if (child.number >= this.#firstChild || earlier.has(child)) {
+        [this, ...child.locks.map((lock) => lock.jobs)].forEach((jobs) => jobs.#addChild(child));
+      }
+    };
+    killListeners.add(this.#onKill);
+    if (isCancelled) {
+      // A listener can kill a tracked process by its id or group.
+      this.#running.forEach(({ child }) => child?.recordDescendants());
+      findChildren(this.#firstChild).filter((child) => child.isKilled).forEach(this.#onKill);
+    }
+  }
+
+  ignoreKills(): void {
+    if (this.#onKill) {
+      killListeners.delete(this.#onKill);
+    }
   }
 
   /** Waits without a time limit, and warns after the stop timeout. */
@@ -91,6 +121,7 @@ export class Jobs {
     }
 
     this.#isClosed = true;
+    this.ignoreKills();
   }
 
   /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
@@ -104,8 +135,15 @@ export class Jobs {
     return outcome;
   }
 
-  #add(name: string, ended: Promise<unknown>): void {
-    const job = { name };
+  #addChild(child: Child): void {
+    if (!this.#isClosed) {
+      child.isTracked = true;
+      this.#add(child.name, child.untilEnded(), child);
+    }
+  }
+
+  #add(name: string, ended: Promise<unknown>, child?: Child): void {
+    const job = { name, child };
     this.#running.add(job);
     void ended.finally(() => {
       this.#running.delete(job);

@@ -1,9 +1,9 @@
 import type { ChildProcess, PromiseWithChild } from "node:child_process";
+import { setImmediate } from "node:timers";
 import type { Worker } from "node:worker_threads";
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
-import { watchChildren } from "./children.js";
 import { type Job, Jobs } from "./jobs.js";
 import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
@@ -42,9 +42,6 @@ export class Lock implements AsyncDisposable {
 
   /** @internal */
   readonly supervisor: Supervisor;
-
-  /** @internal Whether a process or worker thread runs that has started while it was held. */
-  readonly hasChildren = watchChildren();
 
   readonly #onEnd: () => void;
   readonly #letExit: () => void;
@@ -140,15 +137,21 @@ export class Lock implements AsyncDisposable {
 
   /** @internal Signals the work. The lock stays held. */
   stop(reason: unknown): void {
-    this.#stopped ??= { reason };
+    if (!this.#stopped) {
+      this.#stopped = { reason };
+
+      // The work can also use the signal in its options, and a job can read this one later.
+      if (this.#stop || reason !== RELEASED || !this.jobs.isEmpty) {
+        this.jobs.expectKills(reason !== RELEASED);
+      }
+    }
+
     this.#abort();
     this.#letExit();
   }
 
   #abort(): void {
-    if (this.#stop?.signal.aborted === false) {
-      this.jobs.signal(() => this.#stop!.abort(this.#stopped!.reason));
-    }
+    this.#stop?.abort(this.#stopped!.reason);
   }
 
   async #release(): Promise<void> {
@@ -182,6 +185,9 @@ export class Lock implements AsyncDisposable {
     this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => callback(loss)));
     if (!this.isScoped) {
       queueMicrotask(this.#onEnd);
+
+      // Its holder may never call `release`.
+      setImmediate(() => this.isScoped || this.jobs.ignoreKills());
     }
   }
 }

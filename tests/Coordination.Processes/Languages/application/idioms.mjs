@@ -157,8 +157,20 @@ await {
       lock.signal.addEventListener("abort", () => lock.release());
       return stubborn(lock).finally(() => lock.release());
     };
+    const nested = (own, choose) => own.withLock(`${name}-outer`, (outer) => own.withLock(name, (lock) => stubborn(choose(outer, lock))));
+    const probed = (lock) => {
+      const call = stubborn(lock);
+      call.child.kill(0);
+      return call;
+    };
+    const group = (lock) => {
+      const { pid } = lock.track(spawn(script('trap "" TERM;'), { shell: true, detached: true }));
+      lock.signal.addEventListener("abort", () => process.kill(-pid));
+    };
     for (const start of [
       (own) => own.withLock(name, releaseAtAbort), async (own) => releaseAtAbort(await own.lock(name)),
+      (own) => nested(own, (outer, lock) => ({ signal: AbortSignal.any([outer.signal, lock.signal]) })),
+      (own) => nested(own, (outer) => outer), (own) => own.withLock(name, probed), (own) => own.withLock(name, group),
       (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
       (own) => own.withLock(name, (lock) => killLater(lock, spawn(script('trap "" TERM;'), { shell: true }))),
       (own) => own.withLock(name, (lock) => Promise.race([lock.track(promisify(exec)(script())), stopped(lock)])),
@@ -170,6 +182,34 @@ await {
     }
 
     ok(warnings.some((warning) => /waits for the process sh/.test(warning)));
+
+    // The work uses only the signal in its options, or starts a command after the signal and then kills it.
+    for (const isLate of [false, true]) {
+      const [stop, early] = [new AbortController(), new AbortController()];
+      const work = async () => {
+        early.abort();
+        await new Promise((resolve) => setTimeout(resolve));
+        await stubborn(stop);
+      };
+      const [call, child] = [client.withLock(name, work, { signal: (isLate ? early : stop).signal }).catch(() => {}), await connected()];
+      stop.abort();
+      await assertHeldUntil(call, () => child.end());
+    }
+
+    // A signal that does not end a helper keeps no lock.
+    const helper = spawn("sleep", ["600"]);
+    await client.withLock(name, ({ signal }) => signal.addEventListener("abort", () => helper.kill("SIGCONT")));
+    helper.kill();
+
+    // After a close, the event loop is empty although a child runs. The lock must be left to expire.
+    const [connection] = await Promise.all([connected(), runProgram(`
+      import { spawn } from "node:child_process";
+      const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000 });
+      await client.lock("${name}-unref");
+      spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }).unref();
+      await (async () => void (await client.close()))();`)]);
+    equal(await other.tryLock(`${name}-unref`), null);
+    await Promise.all([once(connection, "close"), connection.end()]);
 
     // After a loss, the client terminates what the killed shell has left, and the next work follows its end.
     const drain = ({ signal }) => new Promise((end) => spawn(script(), { shell: true, signal }).on("error", () => {}).on("close", end));
