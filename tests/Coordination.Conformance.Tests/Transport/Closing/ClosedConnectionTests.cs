@@ -40,6 +40,7 @@ public sealed class ClosedConnectionTests
     public async Task Clients_cannot_take_the_files_that_the_store_needs(IConformanceTarget target)
     {
         await using var server = await TlsServer.Start(target, "sh", "-c", $"""ulimit -n {FilesMax} && exec "$0" "$@" """);
+        var before = server.CountSockets();
         List<Socket> open = [];
         try
         {
@@ -56,6 +57,8 @@ public sealed class ClosedConnectionTests
             open.ForEach(static connection => connection.Dispose());
         }
 
+        // Until the server has noticed the closes, it is at its limit and refuses new connections.
+        await Eventually.Holds(() => server.CountSockets() <= before);
         var (_, stream) = await server.ConnectSecurely();
         await stream.DisposeAsync();
     }
