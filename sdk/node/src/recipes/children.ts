@@ -2,12 +2,16 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
+import { clearInterval, setImmediate, setInterval } from "node:timers";
 import type { Worker } from "node:worker_threads";
-import { type Descendant, endDescendants, findDescendants, whilePaused } from "./descendants.js";
+import { CHECK_MS, type Descendant, endDescendants, findDescendants, leadsGroup, recordThreads, whilePaused } from "./descendants.js";
 import { findLocks } from "./flow.js";
 
 /** Other signals, such as SIGHUP, do not ask a process to end. */
 const END_SIGNALS = /^(undefined|SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
+
+/** A search in a process with many threads takes some tenths of a millisecond. */
+const GROUP_SEARCH_MS = 100;
 
 type OnKill = (child: Child) => void;
 
@@ -26,13 +30,18 @@ export class Child {
   readonly locks = findLocks();
   /** Whether the program has asked it to end. Node's `killed` is also set by other signals. */
   isKilled = false;
+  /** Whether it keeps a lock. */
   isTracked = false;
+  /** Whether it has started in this turn of the event loop. */
+  isNew = true;
   readonly #onKill = killReceiver.getStore();
-  readonly #descendants: Descendant[] = [];
+  readonly #descendants = new Map<number, Descendant>();
+  #ended: Promise<void> | undefined;
 
   /** @param number The count of earlier starts. */
   constructor(readonly handle: ChildProcess | Worker, readonly number: number) {
     running.set(handle, this);
+    setImmediate(() => (this.isNew = false));
 
     // Node announces a child before it has started.
     queueMicrotask(() => void this.#untilExited().then(() => running.delete(handle)));
@@ -56,14 +65,41 @@ export class Child {
   /** After its exit, they can no longer be found. */
   recordDescendants(): void {
     if (this.handle instanceof ChildProcess && !this.hasExited) {
-      this.#descendants.push(...findDescendants(this.handle.pid!));
+      findDescendants(this.handle.pid!).forEach((one) => this.#descendants.set(one.pid, one));
     }
   }
 
   /** Waits for its exit, and then ends the recorded descendants. It can first stop them in its own way. */
-  async untilEnded(): Promise<void> {
+  untilEnded(): Promise<void> {
+    return (this.#ended ??= this.handle instanceof ChildProcess ? this.#followTree(this.handle) : this.#followThread(this.handle));
+  }
+
+  /** A process can start others while it stops, and a kill of its group is only noticed afterwards. */
+  async #followTree(process: ChildProcess): Promise<void> {
+    let latest: Descendant[] = [];
+    const search = () => {
+      const found = findDescendants(process.pid!);
+      latest = leadsGroup(process.pid!) ? found : latest;
+    };
+    const timers = [
+      setInterval(() => this.isKilled && this.recordDescendants(), CHECK_MS).unref(),
+      leadsGroup(process.pid!) ? setInterval(search, GROUP_SEARCH_MS).unref() : undefined,
+    ];
     await this.#untilExited();
-    await endDescendants(this.#descendants);
+    timers.forEach((timer) => clearInterval(timer));
+    await endDescendants([...this.#descendants.values(), ...(process.signalCode ? latest : [])]);
+  }
+
+  /** Node announces the processes of a worker only on that thread, and `terminate` leaves them running. */
+  async #followThread(worker: Worker): Promise<void> {
+    const searches: (() => Descendant[])[] = [];
+    const terminate = worker.terminate.bind(worker);
+    worker.terminate = () => {
+      searches.push(recordThreads());
+      return terminate();
+    };
+    await this.#untilExited();
+    await endDescendants(searches.flatMap((search) => search()));
   }
 
   #kill(pid: number, send: () => boolean): boolean {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const CHECK_MS = 20;
+export const CHECK_MS = 20;
 
 /** The start time distinguishes the processes that have had the same id. */
 export interface Descendant {
@@ -32,8 +32,29 @@ export function whilePaused<T>(pid: number, step: () => T): T {
 
 /** Finds them only on Linux. Parents are first, so that a terminated shell starts no further command. */
 export function findDescendants(parent: number): Descendant[] {
-  const threads = attempt(() => readdirSync(`/proc/${parent}/task`)) ?? [];
-  const children = threads.flatMap((thread) => read(`/proc/${parent}/task/${thread}/children`).split(" ")).filter(Boolean).map(Number);
+  return findThreads(parent).flatMap((thread) => findStartedBy(parent, thread));
+}
+
+/** Returns whether a process runs and leads a process group, as a detached one does. */
+export function leadsGroup(pid: number): boolean {
+  return readStatus(pid)[2] === `${pid}`;
+}
+
+/** Returns a function that finds the present descendants of the threads of this process that have ended in the meantime. */
+export function recordThreads(): () => Descendant[] {
+  const found = findThreads(process.pid).map((thread) => ({ thread, descendants: findStartedBy(process.pid, thread) }));
+  return () => {
+    const left = findThreads(process.pid);
+    return found.flatMap(({ thread, descendants }) => (left.includes(thread) ? [] : descendants));
+  };
+}
+
+function findThreads(pid: number): string[] {
+  return attempt(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+}
+
+function findStartedBy(parent: number, thread: string): Descendant[] {
+  const children = read(`/proc/${parent}/task/${thread}/children`).split(" ").filter(Boolean).map(Number);
   return children.flatMap((pid) => [{ pid, startTime: findStartTime(pid) }, ...findDescendants(pid)]);
 }
 
@@ -41,10 +62,14 @@ function isRunning({ pid, startTime }: Descendant): boolean {
   return startTime !== undefined && findStartTime(pid) === startTime;
 }
 
-/** Returns nothing for a process that has ended. The name of the program comes first in the file, and can contain spaces. */
 function findStartTime(pid: number): string | undefined {
+  return readStatus(pid)[19];
+}
+
+/** Returns nothing for a process that has ended. The name of the program comes first in the file, and can contain spaces. */
+function readStatus(pid: number): string[] {
   const fields = read(`/proc/${pid}/stat`).split(") ").at(-1)!.split(" ");
-  return fields[0] === "Z" ? undefined : fields[19];
+  return fields[0] === "Z" ? [] : fields;
 }
 
 function terminate(pid: number): void {

@@ -70,7 +70,7 @@ export class Jobs {
   }
 
   /**
-   * Called once, before the lock's signal aborts. From now on, killed processes become jobs, because `execFile` and its kin reject as soon
+   * Called once, before the lock's signal aborts. The processes that it kills become jobs, because `execFile` and its kin reject as soon
    * as they have sent SIGTERM.
    * @param isCancelled Whether the work is cut short. Another signal with the same cause can then have killed them already.
    */
@@ -81,16 +81,15 @@ export class Jobs {
       this.#add("the listeners of its signal", setImmediate().then(() => earlier.clear()));
     }
 
-    this.#onKill = (child) => {
-      if (child.number >= this.#firstChild || earlier.has(child)) {
-        [this, ...child.locks.map((lock) => lock.jobs)].forEach((jobs) => jobs.#addChild(child));
-      }
-    };
+    // Node kills a command at its start if its signal has aborted. Other processes of the program must stay untouched.
+    const isOwn = (child: Child) => child.locks.some((lock) => lock.jobs === this);
+    const adopt = (child: Child) => [this, ...child.locks.map((lock) => lock.jobs)].forEach((jobs) => jobs.#addChild(child));
+    this.#onKill = (child) => void ((earlier.has(child) || child.isNew || isOwn(child)) && adopt(child));
     killListeners.add(this.#onKill);
     if (isCancelled) {
       // A listener can kill a tracked process by its id or group.
       this.#running.forEach(({ child }) => child?.recordDescendants());
-      findChildren(this.#firstChild).filter((child) => child.isKilled).forEach(this.#onKill);
+      findChildren(this.#firstChild).filter((child) => child.isKilled && (child.isTracked || isOwn(child))).forEach(adopt);
     }
   }
 

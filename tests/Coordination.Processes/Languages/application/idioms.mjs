@@ -167,7 +167,13 @@ await {
       const { pid } = lock.track(spawn(script('trap "" TERM;'), { shell: true, detached: true }));
       lock.signal.addEventListener("abort", () => process.kill(-pid));
     };
+    const thread = (lock) => {
+      const worker = new Worker(`require("node:child_process").exec(${JSON.stringify(script('trap "" TERM;'))})`, { eval: true });
+      lock.signal.addEventListener("abort", () => worker.terminate());
+      lock.track(worker);
+    };
     for (const start of [
+      (own) => own.withLock(name, thread),
       (own) => own.withLock(name, releaseAtAbort), async (own) => releaseAtAbort(await own.lock(name)),
       (own) => nested(own, (outer, lock) => ({ signal: AbortSignal.any([outer.signal, lock.signal]) })),
       (own) => nested(own, (outer) => outer), (own) => own.withLock(name, probed), (own) => own.withLock(name, group),
@@ -196,10 +202,34 @@ await {
       await assertHeldUntil(call, () => child.end());
     }
 
+    // The program's other processes keep no cancelled lock.
+    const leadership = await client.campaign(name, "me");
+    const [unrelated, bystander] = [spawn(`trap "" TERM; ${script()}`, { shell: true }), await connected()];
+    unrelated.kill();
+    await Promise.all([remove(leadership), stopped(leadership)]);
+    await leadership.release();
+    await Promise.all([once(bystander, "close"), bystander.end()]);
+
     // A signal that does not end a helper keeps no lock.
     const helper = spawn("sleep", ["600"]);
     await client.withLock(name, ({ signal }) => signal.addEventListener("abort", () => helper.kill("SIGCONT")));
     helper.kill();
+
+    // A tracked shell starts a command after its kill, or its group is killed without a cancellation.
+    for (const isGroup of [false, true]) {
+      const command = `${isGroup ? "" : 'trap "" TERM;'} echo; read line; (${script('trap "" TERM;')}) & read line`;
+      const shell = spawn(command, { shell: true, detached: true });
+      await once(shell.stdout, "data");
+      const { call } = await new Promise((resolve) => {
+        const held = client.withLock(name, (lock) => void resolve({ call: held, job: lock.track(shell) }));
+      });
+      void (isGroup || shell.kill());
+      shell.stdin.write("\n");
+      const child = await connected();
+      equal(await other.tryLock(name, { waitMs: 250 }), null);
+      void (isGroup ? process.kill(-shell.pid) : shell.stdin.end());
+      await assertHeldUntil(call, () => child.end());
+    }
 
     // After a close, the event loop is empty although a child runs. The lock must be left to expire.
     const [connection] = await Promise.all([connected(), runProgram(`
