@@ -67,9 +67,10 @@ export class Client implements AsyncDisposable {
     checkWork(work);
     const { registration, value = registration?.id ?? nameCandidate() } = options;
     const campaign = (signal: AbortSignal) => this.campaign(name, value, { ...options, signal });
+    const lead = (leadership: Lock) => runInFlow(leadership, work);
     const signals = [options.signal, this.#context.closing.signal, registration?.closing];
     if (!signals.some((signal) => signal?.aborted)) {
-      await withAny(signals, (signal) => runAsLeader(this.#context, name, campaign, work, registration, signal));
+      await withAny(signals, (signal) => runAsLeader(this.#context, name, campaign, lead, registration, signal));
     }
   }
 

@@ -11,15 +11,15 @@ import { findLocks } from "./flow.js";
 const END_SIGNALS = /^(undefined|SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
 
 /** A search in a process with many threads takes some tenths of a millisecond. */
-const GROUP_SEARCH_MS = 100;
+const SEARCH_MS = 100;
 
 type OnKill = (child: Child) => void;
 
 const running = new Map<ChildProcess | Worker, Child>();
 let starts: number | undefined;
 
-/** The receivers for all processes. */
-export const killListeners = new Set<OnKill>();
+/** The receivers for the signals to all children. */
+export const killListeners = new Set<(child: Child, isEndSignal: boolean) => void>();
 
 /** The receiver for the processes of the current asynchronous function. It costs nothing until its first use. */
 const killReceiver = new AsyncLocalStorage<OnKill>();
@@ -36,6 +36,7 @@ export class Child {
   isNew = true;
   readonly #onKill = killReceiver.getStore();
   readonly #descendants = new Map<number, Descendant>();
+  readonly #threads: (() => Descendant[])[] = [];
   #ended: Promise<void> | undefined;
 
   /** @param number The count of earlier starts. */
@@ -47,8 +48,10 @@ export class Child {
     queueMicrotask(() => void this.#untilExited().then(() => running.delete(handle)));
     if (handle instanceof ChildProcess) {
       const kill = handle.kill.bind(handle);
-      handle.kill = (...values) =>
-        END_SIGNALS.test(String(values[0])) && !this.hasExited ? this.#kill(handle.pid!, () => kill(...values)) : kill(...values);
+      handle.kill = (...values) => (this.hasExited || values[0] === 0 ? kill(...values) : this.#kill(values[0], () => kill(...values)));
+    } else {
+      const terminate = handle.terminate.bind(handle);
+      handle.terminate = () => (this.hasExited ? terminate() : this.#kill(undefined, terminate));
     }
   }
 
@@ -64,8 +67,14 @@ export class Child {
 
   /** After its exit, they can no longer be found. */
   recordDescendants(): void {
-    if (this.handle instanceof ChildProcess && !this.hasExited) {
+    if (this.hasExited) {
+      return;
+    }
+
+    if (this.handle instanceof ChildProcess) {
       findDescendants(this.handle.pid!).forEach((one) => this.#descendants.set(one.pid, one));
+    } else {
+      this.#threads.push(recordThreads());
     }
   }
 
@@ -83,34 +92,39 @@ export class Child {
     };
     const timers = [
       setInterval(() => this.isKilled && this.recordDescendants(), CHECK_MS).unref(),
-      leadsGroup(process.pid!) ? setInterval(search, GROUP_SEARCH_MS).unref() : undefined,
+      leadsGroup(process.pid!) ? setInterval(search, SEARCH_MS).unref() : undefined,
     ];
     await this.#untilExited();
     timers.forEach((timer) => clearInterval(timer));
-    await endDescendants([...this.#descendants.values(), ...(process.signalCode ? latest : [])]);
+    await endDescendants([...this.#descendants.values(), ...(process.exitCode === 0 ? [] : latest)]);
   }
 
-  /** Node announces the processes of a worker only on that thread, and `terminate` leaves them running. */
+  /** The processes of a worker outlive its thread. Node announces them only on that thread. */
   async #followThread(worker: Worker): Promise<void> {
-    const searches: (() => Descendant[])[] = [];
-    const terminate = worker.terminate.bind(worker);
-    worker.terminate = () => {
-      searches.push(recordThreads());
-      return terminate();
-    };
+    let [latest, exitCode] = [[recordThreads()], 0];
+    worker.once("exit", (code) => (exitCode = code));
+
+    // The last search can follow the end of the thread.
+    const timer = setInterval(() => (latest = [latest.at(-1)!, recordThreads()]), SEARCH_MS).unref();
     await this.#untilExited();
-    await endDescendants(searches.flatMap((search) => search()));
+    clearInterval(timer);
+    await endDescendants([...this.#threads, ...(exitCode === 0 ? [] : latest)].flatMap((search) => search()));
   }
 
-  #kill(pid: number, send: () => boolean): boolean {
+  #kill<T>(signal: string | number | undefined, send: () => T): T {
+    if (!END_SIGNALS.test(String(signal))) {
+      killListeners.forEach((listener) => listener(this, false));
+      return send();
+    }
+
     const step = () => {
       this.recordDescendants();
       return send();
     };
     this.isKilled = true;
     this.#onKill?.(this);
-    killListeners.forEach((listener) => listener(this));
-    return this.isTracked ? whilePaused(pid, step) : step();
+    killListeners.forEach((listener) => listener(this, true));
+    return this.isTracked && this.handle instanceof ChildProcess ? whilePaused(this.handle.pid!, step) : step();
   }
 
   async #untilExited(): Promise<void> {

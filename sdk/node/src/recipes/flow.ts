@@ -1,5 +1,5 @@
-// A flow is the function of `withLock`, with everything that it calls or starts. A waiter publishes the locks of its flow, so that the
-// doctor can find deadlocks.
+// A flow is the function of `withLock` or `runAsLeader`, with everything that it calls or starts. A waiter publishes the locks of its
+// flow, so that the doctor can find deadlocks.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Lock } from "./lock.js";
 
@@ -19,7 +19,7 @@ export function findHolds(): Record<string, string> | undefined {
     return undefined;
   }
 
-  const holds = findLocks().map((lock) => [lock.key, `${lock.fencingToken}`]);
+  const holds = findLocks().filter((lock) => lock.key.startsWith("locks/")).map((lock) => [lock.key, `${lock.fencingToken}`]);
   while (holds.length > 0 && Buffer.byteLength(JSON.stringify(holds)) > HOLDS_BYTES_MAX) {
     holds.shift();
   }

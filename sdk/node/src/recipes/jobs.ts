@@ -27,7 +27,7 @@ export class Jobs {
   readonly #running = new Set<{ name: string; child?: Child }>();
   readonly #changed = new Condition();
   readonly #firstChild = countStarts();
-  #onKill: ((child: Child) => void) | undefined;
+  #onKill: ((child: Child, isEndSignal: boolean) => void) | undefined;
   #isClosed = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
@@ -84,7 +84,14 @@ export class Jobs {
     // Node kills a command at its start if its signal has aborted. Other processes of the program must stay untouched.
     const isOwn = (child: Child) => child.locks.some((lock) => lock.jobs === this);
     const adopt = (child: Child) => [this, ...child.locks.map((lock) => lock.jobs)].forEach((jobs) => jobs.#addChild(child));
-    this.#onKill = (child) => void ((earlier.has(child) || child.isNew || isOwn(child)) && adopt(child));
+    this.#onKill = (child, isEndSignal) => {
+      // A command of the work can have any `killSignal`.
+      const isCommand = child.isNew || (earlier.has(child) && child.number >= this.#firstChild);
+      if (isCommand || (isEndSignal && (earlier.has(child) || isOwn(child)))) {
+        child.recordDescendants();
+        adopt(child);
+      }
+    };
     killListeners.add(this.#onKill);
     if (isCancelled) {
       // A listener can kill a tracked process by its id or group.

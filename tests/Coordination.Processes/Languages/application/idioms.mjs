@@ -167,13 +167,18 @@ await {
       const { pid } = lock.track(spawn(script('trap "" TERM;'), { shell: true, detached: true }));
       lock.signal.addEventListener("abort", () => process.kill(-pid));
     };
-    const thread = (lock) => {
-      const worker = new Worker(`require("node:child_process").exec(${JSON.stringify(script('trap "" TERM;'))})`, { eval: true });
-      lock.signal.addEventListener("abort", () => worker.terminate());
-      lock.track(worker);
+    const thread = (lock, stop) => {
+      const program = `require("node:child_process").exec(${JSON.stringify(script('trap "" TERM;'))});
+        require("node:worker_threads").parentPort.on("message", () => process.exit());`;
+      const worker = new Worker(program, { eval: true });
+      lock.signal.addEventListener("abort", () => worker[stop](0));
+      return worker;
     };
+    const hangUp = ({ signal }) => once(spawn(script('trap "" TERM;'), { shell: true, signal, killSignal: "SIGHUP" }), "exit");
     for (const start of [
-      (own) => own.withLock(name, thread),
+      ...["terminate", "postMessage"].map((stop) => (own) => own.withLock(name, (lock) => void lock.track(thread(lock, stop)))),
+      (own) => own.withLock(name, (lock) => lock.track(() => once(thread(lock, "terminate"), "exit"))),
+      (own) => own.withLock(name, hangUp),
       (own) => own.withLock(name, releaseAtAbort), async (own) => releaseAtAbort(await own.lock(name)),
       (own) => nested(own, (outer, lock) => ({ signal: AbortSignal.any([outer.signal, lock.signal]) })),
       (own) => nested(own, (outer) => outer), (own) => own.withLock(name, probed), (own) => own.withLock(name, group),
@@ -201,6 +206,15 @@ await {
       stop.abort();
       await assertHeldUntil(call, () => child.end());
     }
+
+    // A leader's command gets a grace period.
+    const [resign, grace] = [new AbortController(), new AbortController()];
+    const [leading, command] = [client.runAsLeader(name, () => stubborn(grace), { signal: resign.signal }), await connected()];
+    resign.abort();
+    ok(await other.leader(name));
+    grace.abort();
+    await rejects(other.campaign(name, "next", { signal: AbortSignal.timeout(250) }), { name: "TimeoutError" });
+    await Promise.all([leading, command.end()]);
 
     // The program's other processes keep no cancelled lock.
     const leadership = await client.campaign(name, "me");
