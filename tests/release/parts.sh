@@ -22,7 +22,9 @@ part server-load build 'the node under ordinary load and under pressure' '
 part conformance build 'conformance with etcd' 'run_programs Conformance'
 part faults build 'faults of clusters' 'run_programs Faults'
 part test-site 'build previous' 'the test site, and its upgrade' 'run_programs Site'
-part clients build 'the clients, recipes and integrations' 'run_programs "Recipes Client Integrations"'
+
+# The processes of the recipes can delay the restart of a server for longer than the leases in the client's tests.
+part clients build 'the clients, recipes and integrations' 'run_programs "Client Integrations"; run_programs Recipes'
 part proxy build "the proxy, DNS and Consul's API" 'run_programs "Proxy Consul Discovery"'
 part orleans build 'silos and providers' 'run_programs "Orleans Silo"'
 part tools build 'the console and dev mode' 'run_programs "WebConsole Tool Benchmarks Fixtures Architecture"'
