@@ -36,7 +36,7 @@ export class Child {
   isNew = true;
   readonly #onKill = killReceiver.getStore();
   readonly #descendants = new Map<number, Descendant>();
-  readonly #threads: (() => Descendant[])[] = [];
+  readonly #threads: (() => Promise<void>)[] = [];
   #ended: Promise<void> | undefined;
 
   /** @param number The count of earlier starts. */
@@ -108,7 +108,7 @@ export class Child {
     const timer = setInterval(() => (latest = [latest.at(-1)!, recordThreads()]), SEARCH_MS).unref();
     await this.#untilExited();
     clearInterval(timer);
-    await endDescendants([...this.#threads, ...(exitCode === 0 ? [] : latest)].flatMap((search) => search()));
+    await Promise.all([...this.#threads, ...(exitCode === 0 ? [] : latest)].map((end) => end()));
   }
 
   #kill<T>(signal: string | number | undefined, send: () => T): T {

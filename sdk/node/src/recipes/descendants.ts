@@ -14,9 +14,7 @@ export interface Descendant {
 export async function endDescendants(descendants: Descendant[]): Promise<void> {
   const left = descendants.filter(isRunning).flatMap((one) => [one, ...findDescendants(one.pid)]);
   new Set(left.map((one) => one.pid)).forEach(terminate);
-  while (left.some(isRunning)) {
-    await sleep(CHECK_MS);
-  }
+  await untilEnded(left);
 }
 
 /** Pauses a process during a step, so that it starts no child between the search for its descendants and its kill. */
@@ -40,13 +38,23 @@ export function leadsGroup(pid: number): boolean {
   return readStatus(pid)[2] === `${pid}`;
 }
 
-/** Returns a function that finds the present descendants of the threads of this process that have ended in the meantime. */
-export function recordThreads(): () => Descendant[] {
+/**
+ * Records the descendants of this process's threads. Call the result when a worker has exited, to end those of its thread.
+ * Node does not reveal which thread that is. If several have ended, the result only waits.
+ */
+export function recordThreads(): () => Promise<void> {
   const found = findThreads(process.pid).map((thread) => ({ thread, descendants: findStartedBy(process.pid, thread) }));
   return () => {
     const left = findThreads(process.pid);
-    return found.flatMap(({ thread, descendants }) => (left.includes(thread) ? [] : descendants));
+    const ended = found.filter(({ thread }) => !left.includes(thread)).map(({ descendants }) => descendants);
+    return ended.length === 1 ? endDescendants(ended.flat()) : untilEnded(ended.flat());
   };
+}
+
+async function untilEnded(processes: Descendant[]): Promise<void> {
+  while (processes.some(isRunning)) {
+    await sleep(CHECK_MS);
+  }
 }
 
 function findThreads(pid: number): string[] {

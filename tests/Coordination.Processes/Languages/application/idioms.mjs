@@ -224,6 +224,21 @@ await {
     await leadership.release();
     await Promise.all([once(bystander, "close"), bystander.end()]);
 
+    // Another worker ends after the cancellation. Its command must get no signal.
+    const idle = "require('node:worker_threads').parentPort.on('message', () => process.exit())";
+    const neighbour = new Worker(`require("node:child_process").exec(${JSON.stringify(script())}); ${idle}`, { eval: true });
+    const [spared, cancel] = [await connected(), new AbortController()];
+    const { call: withWorker } = await new Promise((resolve) => {
+      const call = client.withLock(name, async (lock) => {
+        const worker = lock.track(new Worker(idle, { eval: true }));
+        cancel.abort();
+        await neighbour.terminate();
+        await worker.terminate();
+        resolve({ call });
+      }, { signal: cancel.signal });
+    });
+    await assertHeldUntil(withWorker, () => spared.end());
+
     // A signal that does not end a helper keeps no lock.
     const helper = spawn("sleep", ["600"]);
     await client.withLock(name, ({ signal }) => signal.addEventListener("abort", () => helper.kill("SIGCONT")));
