@@ -59,6 +59,12 @@ internal sealed class RevisionTimes : IAsyncDisposable
         var time = Now - age;
         lock (_lock)
         {
+            // Otherwise the writes to a new partition would seem old, if they precede the timer's first sample.
+            if (!_partitions.ContainsKey(partition) && _host.Find(partition) is { } replica)
+            {
+                Sample(replica);
+            }
+
             return _partitions.TryGetValue(partition, out var known) && known.Timeline is { Count: > 0 } timeline
                 ? timeline.FindRevision(time > timeline.Begin ? time : timeline.Begin) ?? 0
                 : 0;
@@ -129,18 +135,27 @@ internal sealed class RevisionTimes : IAsyncDisposable
             }
 
             (_replicas, _otherWrites) = (replicas, otherWrites);
-
-            // A new replica is empty until it gets its keys, whose revisions are older than it is.
-            foreach (var replica in replicas.Take(count).Where(static replica => replica.Partition == 0 || replica.View.Revision > 1))
+            foreach (var replica in replicas.Take(count))
             {
-                if (!_partitions.TryGetValue(replica.Partition, out var known))
-                {
-                    _partitions[replica.Partition] = known = (replica, new RevisionTimeline());
-                }
-
-                var revision = replica.View.Revision;
-                known.Timeline.Add(Now, revision);
+                Sample(replica);
             }
         }
+    }
+
+    private void Sample(PartitionReplica replica)
+    {
+        // A new replica is empty until it gets its keys, whose revisions are older than it is.
+        var revision = replica.View.Revision;
+        if (replica.Partition != 0 && revision <= 1)
+        {
+            return;
+        }
+
+        if (!_partitions.TryGetValue(replica.Partition, out var known))
+        {
+            _partitions[replica.Partition] = known = (replica, new RevisionTimeline());
+        }
+
+        known.Timeline.Add(Now, revision);
     }
 }

@@ -202,6 +202,11 @@ public sealed class ByteBudgetTests
 
         await shop.KeyValues.PutAsync("shop/1", Large, null, Token);
 
+        // The write also counts after the member has first sampled the new partition's revision.
+        var sample = new GetRevisionsRequest { Key = ByteString.CopyFromUtf8("shop/1"), Time = "2999-01-01T00:00:00Z" };
+        await Eventually.Succeeds(
+            async () => await new Folders.FoldersClient(cluster.Root).GetRevisionsAsync(sample, cancellationToken: Token),
+            new() { IsTransient = static failure => failure is Grpc.Core.RpcException });
         await ExceedsAsync($"{budget}=32KiB", shop.KeyValues.PutAsync("shop/10", "", null, Token));
         await ExceedsAsync($"{budget}=32KiB", shop.KeyValues.PutAsync("shop/x", "", null, Token));
         Assert.Equal(32 << 10, (await cluster.UsageAsync("shop", budget)).Used);
