@@ -30,8 +30,8 @@ internal sealed class Http1Connection(Socket socket, ConnectionPlaces places) : 
                 : throw new IOException("The instance closed the connection during an earlier request.");
         }
 
-        var writing = base.WriteAsync(buffer, cancellationToken);
-        return writing.IsCompletedSuccessfully ? writing : WaitAsync(writing);
+        // A socket's task also reports a failed write as IsCompletedSuccessfully, so it is always awaited.
+        return WaitAsync(base.WriteAsync(buffer, cancellationToken));
     }
 
     /// <summary>
