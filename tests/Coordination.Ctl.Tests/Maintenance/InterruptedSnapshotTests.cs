@@ -10,7 +10,7 @@ public sealed class InterruptedSnapshotTests
     {
         var token = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("interrupted-");
-        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        using var silent = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         silent.Start();
         await using var program = ServerProcess.Start(
             new ServerCommand(CtlProgram.Path), folder,

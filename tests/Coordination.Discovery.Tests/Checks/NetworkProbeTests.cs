@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Coordination.Processes;
 
 namespace Coordination.Discovery.Tests.Checks;
 
@@ -83,7 +84,7 @@ public sealed class NetworkProbeTests
     public async Task Many_checks_wait_for_their_own_servers()
     {
         using var service = new LoopbackService();
-        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        using var silent = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         silent.Start();
         var slow = CheckAsync((IPEndPoint)silent.LocalEndpoint, Http);
 
@@ -102,7 +103,7 @@ public sealed class NetworkProbeTests
     [InlineData(nameof(ProbeKind.Grpc))]
     public async Task A_silent_server_fails_when_the_time_is_over(string kind)
     {
-        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        using var silent = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         silent.Start();
         using var attempt = new CancellationTokenSource();
         var check = new CheckDefinition { Probe = new(Enum.Parse<ProbeKind>(kind), "/") };
@@ -120,7 +121,7 @@ public sealed class NetworkProbeTests
     [Fact]
     public async Task The_server_can_send_the_rest_of_its_response_up_to_a_limit()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
         var running = CheckAsync((IPEndPoint)listener.LocalEndpoint, Http);
         using var connection = await listener.AcceptSocketAsync(Token);

@@ -52,7 +52,7 @@ public sealed class DrainTests(TestStore store) : IClassFixture<TestStore>
     [Fact]
     public async Task A_tcp_connection_delays_the_end_until_the_timeout()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
         var registration = await Registry.RegisterAsync(

@@ -10,7 +10,7 @@ public sealed class Http10Tests(SharedProxy shared) : IClassFixture<SharedProxy>
     [Fact]
     public async Task A_connection_is_not_used_again_after_a_response_in_HTTP_1_0()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
         await shared.Store.Put("old", "1", $$"""{"address":"127.0.0.1","port":{{((IPEndPoint)listener.LocalEndpoint).Port}}}""");
         await shared.Proxy.UntilDestinations("old", 1);

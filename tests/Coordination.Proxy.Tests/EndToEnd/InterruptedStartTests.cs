@@ -10,7 +10,7 @@ public sealed class InterruptedStartTests
     public async Task Ctrl_C_stops_a_proxy_that_still_waits_for_the_store()
     {
         var folder = Directory.CreateTempSubdirectory("interrupted-");
-        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        using var silent = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         silent.Start();
         await using var proxy = ServerProcess.Start(
             ProxyProgram.Command, folder,

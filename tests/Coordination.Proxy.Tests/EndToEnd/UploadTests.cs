@@ -53,7 +53,8 @@ public sealed class UploadTests(TestStore store) : IClassFixture<TestStore>
     [Fact]
     public async Task A_response_is_forwarded_even_if_the_instance_closes_the_connection_during_the_upload()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        // The listener counts its connections. Other tests still call the ephemeral ports of their stopped servers.
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
         var serving = Task.Run(() => RefuseAsync(listener), Token);
         await store.Put("curt", "1", $$"""{"address":"127.0.0.1","port":{{((IPEndPoint)listener.LocalEndpoint).Port}}}""");

@@ -32,7 +32,7 @@ public sealed class HeaderEncodingTests(TestStore store) : IClassFixture<TestSto
     [Fact]
     public async Task The_same_bytes_arrive_in_requests_and_responses()
     {
-        using var instance = new TcpListener(IPAddress.Loopback, 0);
+        using var instance = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         instance.Start();
         await store.Put("bytes", "1", $$"""{"address":"127.0.0.1","port":{{((IPEndPoint)instance.LocalEndpoint).Port}}}""");
         await using var proxy = await TestProxy.StartAsync(store.Url);

@@ -11,7 +11,7 @@ public sealed class UpstreamSocketTests
     [Fact]
     public async Task The_system_closes_connections_to_lost_machines()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
 
         using var socket = await UpstreamSocket.ConnectAsync(
@@ -34,7 +34,7 @@ public sealed class UpstreamSocketTests
     {
         var token = TestContext.Current.CancellationToken;
         var (limit, data) = (TimeSpan.FromSeconds(3), new byte[32 << 20]);
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
         using var socket = await UpstreamSocket.ConnectAsync(listener.LocalEndpoint, limit, token);
         using var receiver = await listener.AcceptTcpClientAsync(token);

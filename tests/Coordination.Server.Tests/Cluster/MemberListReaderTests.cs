@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Coordination.Processes;
 using Coordination.Server.Cluster;
 
 namespace Coordination.Server.Tests.Cluster;
@@ -11,7 +12,7 @@ public sealed class MemberListReaderTests
     public async Task A_check_that_asks_once_gets_a_response_that_is_too_late_for_a_poll()
     {
         var token = TestContext.Current.CancellationToken;
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
         listener.Start();
         var (reader, url) = (new MemberListReader(tls: null), $"http://{listener.LocalEndpoint}");
         var check = reader.WithLongestTimeout().ReadAsync(url, token);
