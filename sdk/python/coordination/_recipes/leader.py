@@ -65,6 +65,9 @@ class Candidacy:
     def report_end(self, was_signalled: bool) -> None:
         """The work can have handled the failure of a job, so that is no reason to repeat it."""
         self.is_work_done = not was_signalled
+
+        # Work that resigns at once would otherwise be repeated without a break.
+        self._has_failed = bool(self._last and self._last.releasing)
         if self.is_work_done and self._last and (failure := self._last.jobs.failure):
             log.warning("The work of the leader of %s has returned, so its failed job is not retried.", self.name, exc_info=failure)
 

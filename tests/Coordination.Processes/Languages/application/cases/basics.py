@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import urllib.request
 from unittest import mock
 
@@ -118,6 +119,11 @@ def case_leader():
     rounds = [lambda _: 1 / 0, lambda leadership: remove(leadership).wait_lost(), lambda _: "done"]
     client.run_as_leader(name, lambda leadership: rounds.pop(0)(leadership))
     assert not rounds and other.leader(name) is None
+
+    # Work that resigns is repeated after a pause.
+    starts = []
+    client.run_as_leader(name, lambda leadership: starts.append(time.monotonic()) or starts[1:] or leadership.release())
+    assert starts[1] - starts[0] > 0.9
 
 
 async def case_sizes():
