@@ -66,6 +66,9 @@ class BaseLock:
         jobs = self._position.jobs
         if not (isinstance(job, Coroutine) or asyncio.isfuture(job)):
             jobs.track(job)
+            if hasattr(job, "pid"):
+                # A process would survive a crash of this one, so the lease must then expire.
+                self._position.context.leases.set_crash_proof(self._position.lease, False)
             return job
         if isinstance(job, Coroutine) and not is_on_event_loop():
             job.close()

@@ -77,7 +77,8 @@ internal sealed class SessionFile
             while (isOriginal && reader.ReadLine() is { Length: LineLength - 1 } line
                 && long.TryParse(line, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id))
             {
-                leases.Add(new LeaseId(id));
+                // The clients for Node and Python write zeros for a lease whose child process would survive a crash.
+                leases.AddRange(id == 0 ? [] : [new LeaseId(id)]);
             }
 
             return leases;

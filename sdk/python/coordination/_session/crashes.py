@@ -27,6 +27,7 @@ class SessionFile:
             raise OSError("it is on a network file system, where a running process can lose its lock")
         self._lines: dict[int, int] = {}
         self._free_lines: list[int] = []
+        self._hidden: set[int] = set()
 
         # Other processes see the file only when it is locked. The garbage collector does not close a plain descriptor.
         draft = self._directory / uuid.uuid4().hex
@@ -48,15 +49,20 @@ class SessionFile:
             except OSError:
                 # The file is locked, belongs to another user, or was just deleted.
                 continue
-            yield path, [int(line, 16) for line in lines if first == identity and re.fullmatch(b"[0-9a-f]{16}", line)]
+            yield path, [int(line, 16) for line in lines if first == identity and re.fullmatch(b"(?!0{16})[0-9a-f]{16}", line)]
 
     def add(self, lease: int) -> None:
-        """If the disk is full, this lease expires after a crash."""
-        line = self._lines[lease] = self._free_lines.pop() if self._free_lines else len(self._lines)
-        with suppress(OSError):
-            os.pwrite(self._file, b"%016x\n" % lease, self._start + line * _LINE_LENGTH)
+        self._lines[lease] = self._free_lines.pop() if self._free_lines else len(self._lines)
+        self._write(lease, lease)
+
+    def show(self, lease: int, is_shown: bool) -> None:
+        """Writes the line of a lease again, or zeros, which are no id."""
+        if is_shown == (lease in self._hidden):
+            self._hidden ^= {lease}
+            self._write(lease, lease if is_shown else 0)
 
     def remove(self, lease: int) -> None:
+        self._hidden.discard(lease)
         if lease in self._lines:
             self._free_lines.append(self._lines.pop(lease))
 
@@ -69,6 +75,11 @@ class SessionFile:
         if not self._lines:
             self.discard()
             os.close(self._file)
+
+    def _write(self, lease: int, number: int) -> None:
+        """If the disk is full, this lease expires after a crash."""
+        with suppress(OSError, KeyError):
+            os.pwrite(self._file, b"%016x\n" % number, self._start + self._lines[lease] * _LINE_LENGTH)
 
 
 def _lock(file: int) -> bytes:

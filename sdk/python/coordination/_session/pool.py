@@ -68,6 +68,7 @@ class LeasePool:
         if lease.cause or len(self._spares) == _SPARES_MAX:
             self.revoke(lease)
             return
+        self.set_crash_proof(lease, True)
         if not lease.is_reused:
             # A renewal names the store, so that the next one reveals a restore.
             lease.is_reused, lease.due_at = True, now()
@@ -81,6 +82,11 @@ class LeasePool:
         if self._file:
             self._file.remove(lease.id)
         return self._finish_before_close(spawn(self._revoke(lease.id, lease.ending)))
+
+    def set_crash_proof(self, lease: Lease, is_enabled: bool) -> None:
+        """Sets whether the next process may revoke a lease after a crash of this one. Its holder can call this on any thread."""
+        if file := self._file:
+            file.show(lease.id, is_enabled)
 
     def disable_crash_proof(self) -> None:
         """Called when work outlives this process. The next process must not revoke its leases."""

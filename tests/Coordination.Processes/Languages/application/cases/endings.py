@@ -93,3 +93,18 @@ subprocess.Popen("echo; exec cat", shell=True)
         with start(program) as process, Client(endpoints, session_directory=directory) as restarted:
             os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
             assert not restarted.try_lock(name)
+
+        # Neither does a crash, for the lock that tracks the child. The next lock reuses the lease of an earlier one.
+        program = f"""
+import os, subprocess, sys, coordination
+client = coordination.Client(sys.argv[2], session_directory={directory!r}, ttl=600)
+client.lock(sys.argv[1] + "-tracked").track(subprocess.Popen("echo; exec cat", shell=True))
+client.with_lock(sys.argv[1] + "-plain", lambda lock: lock.track(subprocess.Popen("true")))
+client.lock(sys.argv[1] + "-plain")
+os.kill(os.getpid(), 9)
+"""
+        with start(program) as process:
+            os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+            with Client(endpoints, session_directory=directory) as restarted:
+                restarted.lock(f"{name}-plain").release()
+                assert not restarted.try_lock(f"{name}-tracked")
