@@ -47,6 +47,14 @@ export async function withAny<T>(
   }
 }
 
+/** Returns a signal, and those that `AbortSignal.any` has combined in it. Node has them only in a private field. */
+export function findSources(signal: AbortSignal): AbortSignal[] {
+  const key = Object.getOwnPropertySymbols(signal).find(({ description }) => description === "kSourceSignals");
+  const sources: unknown = key && Reflect.get(signal, key);
+  const references = typeof sources === "object" && sources && Symbol.iterator in sources ? [...(sources as Iterable<unknown>)] : [];
+  return [signal, ...references.flatMap((one) => (one as Partial<WeakRef<AbortSignal>>).deref?.() ?? [])];
+}
+
 export function isCausedBy(signal: AbortSignal | undefined, error: unknown): boolean {
   return signal?.aborted === true && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
 }

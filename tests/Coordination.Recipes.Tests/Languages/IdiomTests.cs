@@ -35,10 +35,14 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
         Assert.True(run.Errors.Length == 0, run.Errors);
     }
 
-    [Theory, InlineData("resumed"), InlineData("children"), InlineData("unscoped"), InlineData("executables"), InlineData("requests")]
-    [InlineData("silence")]
+    [Theory, InlineData("resumed"), InlineData("unscoped"), InlineData("executables"), InlineData("requests"), InlineData("silence")]
     public async Task A_case_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
+
+    [Theory, InlineData("cancelled"), InlineData("options"), InlineData("bystanders"), InlineData("shells"), InlineData("unreferenced")]
+    [InlineData("successors"), InlineData("interrupted"), InlineData("pool"), InlineData("spared"), InlineData("crash")]
+    public async Task A_case_with_child_processes_passes_in_Node(string name) =>
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "children.mjs", name, Endpoints)).Errors);
 
     [Theory, InlineData("commonjs"), InlineData("node16"), InlineData("nodenext")]
     public async Task TypeScript_compiles_and_loads_the_package(string setting)

@@ -1,159 +1,99 @@
-// Observes the child processes and worker threads of the program.
-import { AsyncLocalStorage } from "node:async_hooks";
+// Observes the child processes and worker threads of the program, and decides which locks they belong to. A child belongs to the locks
+// of the flow that starts it, to a lock whose signal it gets, and to a stopped lock whose flow kills it.
 import { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
-import { clearInterval, setImmediate, setInterval } from "node:timers";
-import type { Worker } from "node:worker_threads";
-import { CHECK_MS, type Descendant, endDescendants, findDescendants, leadsGroup, recordThreads, whilePaused } from "./descendants.js";
-import { findLocks } from "./flow.js";
+import { Worker } from "node:worker_threads";
+import { findSources } from "../signals.js";
+import { Child } from "./child.js";
+import { createMark } from "./descendants.js";
+import { findFlow } from "./flow.js";
+import type { Jobs } from "./jobs.js";
+import { mainProcesses, recordMainProcesses } from "./worker-commands.js";
 
-/** Other signals, such as SIGHUP, do not ask a process to end. */
-const END_SIGNALS = /^(undefined|SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
-
-/** A search in a process with many threads takes some tenths of a millisecond. */
-const SEARCH_MS = 100;
-
-type OnKill = (child: Child) => void;
-
-const running = new Map<ChildProcess | Worker, Child>();
-let starts: number | undefined;
-
-/** The receivers for the signals to all children. */
-export const killListeners = new Set<(child: Child, isEndSignal: boolean) => void>();
-
-/** The receiver for the processes of the current asynchronous function. It costs nothing until its first use. */
-const killReceiver = new AsyncLocalStorage<OnKill>();
-
-/** A process or worker thread. */
-export class Child {
-  /** The locks of the flow that has started it. */
-  readonly locks = findLocks();
-  /** Whether the program has asked it to end. Node's `killed` is also set by other signals. */
-  isKilled = false;
-  /** Whether it keeps a lock. */
-  isTracked = false;
-  /** Whether it has started in this turn of the event loop. */
-  isNew = true;
-  readonly #onKill = killReceiver.getStore();
-  readonly #descendants = new Map<number, Descendant>();
-  readonly #threads: (() => Promise<void>)[] = [];
-  #ended: Promise<void> | undefined;
-
-  /** @param number The count of earlier starts. */
-  constructor(readonly handle: ChildProcess | Worker, readonly number: number) {
-    running.set(handle, this);
-    setImmediate(() => (this.isNew = false));
-
-    // Node announces a child before it has started.
-    queueMicrotask(() => void this.#untilExited().then(() => running.delete(handle)));
-    if (handle instanceof ChildProcess) {
-      const kill = handle.kill.bind(handle);
-      handle.kill = (...values) => (this.hasExited || values[0] === 0 ? kill(...values) : this.#kill(values[0], () => kill(...values)));
-    } else {
-      const terminate = handle.terminate.bind(handle);
-      handle.terminate = () => (this.hasExited ? terminate() : this.#kill(undefined, terminate));
-    }
-  }
-
-  get name(): string {
-    return this.handle instanceof ChildProcess ? `the process ${this.handle.spawnfile} (${this.handle.pid})` : "a worker thread";
-  }
-
-  /** A failed spawn has no id, and no event `exit`. */
-  get hasExited(): boolean {
-    const { handle } = this;
-    return handle instanceof ChildProcess ? !handle.pid || (handle.exitCode ?? handle.signalCode) !== null : handle.threadId === -1;
-  }
-
-  /** After its exit, they can no longer be found. */
-  recordDescendants(): void {
-    if (this.hasExited) {
-      return;
-    }
-
-    if (this.handle instanceof ChildProcess) {
-      findDescendants(this.handle.pid!).forEach((one) => this.#descendants.set(one.pid, one));
-    } else {
-      this.#threads.push(recordThreads());
-    }
-  }
-
-  /** Waits for its exit, and then ends the recorded descendants. It can first stop them in its own way. */
-  untilEnded(): Promise<void> {
-    return (this.#ended ??= this.handle instanceof ChildProcess ? this.#followTree(this.handle) : this.#followThread(this.handle));
-  }
-
-  /** A process can start others while it stops, and a kill of its group is only noticed afterwards. */
-  async #followTree(process: ChildProcess): Promise<void> {
-    let latest: Descendant[] = [];
-    const search = () => {
-      const found = findDescendants(process.pid!);
-      latest = leadsGroup(process.pid!) ? found : latest;
-    };
-    const timers = [
-      setInterval(() => this.isKilled && this.recordDescendants(), CHECK_MS).unref(),
-      leadsGroup(process.pid!) ? setInterval(search, SEARCH_MS).unref() : undefined,
-    ];
-    await this.#untilExited();
-    timers.forEach((timer) => clearInterval(timer));
-    await endDescendants([...this.#descendants.values(), ...(process.exitCode === 0 ? [] : latest)]);
-  }
-
-  /** The processes of a worker outlive its thread. Node announces them only on that thread. */
-  async #followThread(worker: Worker): Promise<void> {
-    let [latest, exitCode] = [[recordThreads()], 0];
-    worker.once("exit", (code) => (exitCode = code));
-
-    // The last search can follow the end of the thread.
-    const timer = setInterval(() => (latest = [latest.at(-1)!, recordThreads()]), SEARCH_MS).unref();
-    await this.#untilExited();
-    clearInterval(timer);
-    await Promise.all([...this.#threads, ...(exitCode === 0 ? [] : latest)].map((end) => end()));
-  }
-
-  #kill<T>(signal: string | number | undefined, send: () => T): T {
-    if (!END_SIGNALS.test(String(signal))) {
-      killListeners.forEach((listener) => listener(this, false));
-      return send();
-    }
-
-    const step = () => {
-      this.recordDescendants();
-      return send();
-    };
-    this.isKilled = true;
-    this.#onKill?.(this);
-    killListeners.forEach((listener) => listener(this, true));
-    return this.isTracked && this.handle instanceof ChildProcess ? whilePaused(this.handle.pid!, step) : step();
-  }
-
-  async #untilExited(): Promise<void> {
-    await (this.hasExited ? undefined : new Promise((resolve) => this.handle.once("exit", resolve)));
-  }
+/** Node's `spawn`, and all functions that use it, call this method with their options. */
+interface Spawner {
+  spawn(this: ChildProcess, options: { envPairs?: string[] }): unknown;
 }
 
-/** Returns the number that the next child gets. */
-export function countStarts(): number {
+const known = new WeakMap<ChildProcess | Worker, Child>();
+const running = new Set<Child>();
+let starts: number | undefined;
+let locks = 0;
+
+/** The signals of locks. */
+export const signalOwners = new WeakMap<AbortSignal, Jobs>();
+
+/** Called when a lock is acquired. Returns the number that the next child gets. */
+export function addLock(): number {
   if (starts === undefined) {
     starts = 0;
-    subscribe("child_process", (message) => new Child((message as { process: ChildProcess }).process, starts!++));
-    subscribe("worker_threads", (message) => new Child((message as { worker: Worker }).worker, starts!++));
+    recordMainProcesses();
+    wrapMethods();
   }
 
+  locks++;
   return starts;
 }
 
+export function removeLock(): void {
+  locks--;
+}
+
 /** Returns the children that run, from a number on. */
-export function findChildren(first = -1): Child[] {
-  return [...running.values()].filter((child) => child.number >= first && !child.hasExited);
+export function findChildren(first: number): Child[] {
+  return [...running].filter((child) => child.number >= first && !child.hasExited);
 }
 
 /** One that has started before the first lock is observed from now on. */
 export function observe(handle: ChildProcess | Worker): Child {
-  return running.get(handle) ?? new Child(handle, -1);
+  return known.get(handle) ?? follow(new Child(handle, -1));
 }
 
-/** Runs a function, and reports each of its processes that is killed, as a timeout does. The function can end before them. */
-export function reportKills<T>(start: () => T, onKill: OnKill): T {
-  return killReceiver.run(onKill, start);
+function follow(child: Child): Child {
+  const pid = (child.handle instanceof ChildProcess && child.handle.pid) || 0;
+  known.set(child.handle, child);
+  running.add(child);
+  mainProcesses.add(pid);
+  child.followExit(() => running.delete(child) && mainProcesses.delete(pid));
+  return child;
+}
+
+/** The prototypes also reach the pools that are older than the first lock. */
+function wrapMethods(): void {
+  const prototype = ChildProcess.prototype as ChildProcess & Spawner;
+  const [{ spawn, kill }, { terminate }] = [prototype, Worker.prototype];
+  prototype.spawn = function (options) {
+    // Libraries pass their own options on, such as the `cancelSignal` of execa.
+    const signals = Object.values(options ?? {}).filter((value) => value instanceof AbortSignal);
+    const child = new Child(this, starts!++, signals, locks > 0 && options?.envPairs ? createMark() : undefined);
+    [...findFlow().map((lock) => lock.jobs), ...signals.flatMap(findSources).map((signal) => signalOwners.get(signal))]
+      .forEach((jobs) => jobs?.own(child));
+    try {
+      return spawn.call(this, child.mark ? { ...options, envPairs: [...options.envPairs!, child.mark] } : options);
+    } finally {
+      follow(child);
+    }
+  };
+  prototype.kill = function (...values) {
+    reportKill(this, values[0]);
+    return kill.apply(this, values);
+  };
+  Worker.prototype.terminate = function () {
+    reportKill(this, "SIGTERM");
+    return terminate.call(this);
+  };
+  subscribe("worker_threads", (message) => {
+    const child = new Child((message as { worker: Worker }).worker, starts!++);
+    findFlow().forEach((lock) => lock.jobs.own(child));
+    follow(child);
+  });
+}
+
+function reportKill(handle: ChildProcess | Worker, signal: string | number = "SIGTERM"): void {
+  const child = observe(handle);
+  if (!child.hasExited && child.isEndedBy(signal)) {
+    findFlow().filter((lock) => lock.isStopped).forEach((lock) => lock.jobs.own(child));
+  }
+
+  child.beforeKill(signal);
 }

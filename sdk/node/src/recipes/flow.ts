@@ -1,5 +1,5 @@
-// A flow is the function of `withLock` or `runAsLeader`, with everything that it calls or starts. A waiter publishes the locks of its
-// flow, so that the doctor can find deadlocks.
+// A flow is the function of `withLock`, `runAsLeader` or `track`, or a listener of a lock, with everything that it calls or starts.
+// Its children belong to its locks. A waiter publishes the locks of its flow, so that the doctor can find deadlocks.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Lock } from "./lock.js";
 
@@ -10,7 +10,17 @@ const flow = new AsyncLocalStorage<Lock[]>();
 
 /** Runs the work of a lock in a flow that also has the caller's locks. */
 export function runInFlow<T>(lock: Lock, work: (lock: Lock) => T): T {
-  return flow.run([...findLocks().slice(1 - HOLDS_MAX), lock], work, lock);
+  return flow.run([...findLocks().filter((one) => one !== lock).slice(1 - HOLDS_MAX), lock], work, lock);
+}
+
+/** Calls the listeners of a lock. They have nothing to do with the locks of the caller. */
+export function runListeners(lock: Lock, call: () => void): void {
+  flow.run([lock], call);
+}
+
+/** Returns the locks of the caller's flow, including those that have ended. */
+export function findFlow(): Lock[] {
+  return flow.getStore() ?? [];
 }
 
 /** Returns the keys and fencing tokens of the caller's locks, or nothing. With long names, only the innermost ones fit. */
@@ -28,6 +38,6 @@ export function findHolds(): Record<string, string> | undefined {
 }
 
 /** Returns the locks that the caller's flow holds. */
-export function findLocks(): Lock[] {
-  return flow.getStore()?.filter((lock) => lock.remainingMs > 0) ?? [];
+function findLocks(): Lock[] {
+  return findFlow().filter((lock) => lock.remainingMs > 0);
 }

@@ -3,9 +3,12 @@ import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import type { Context } from "../context.js";
 import { CoordinationError, ignore } from "../errors.js";
+import type { Lease } from "../session/leases.js";
 import { Condition } from "../signals.js";
-import { after } from "../time.js";
-import { type Child, countStarts, findChildren, killListeners, observe, reportKills } from "./children.js";
+import { after, now } from "../time.js";
+import type { Child } from "./child.js";
+import { addLock, findChildren, observe, removeLock } from "./children.js";
+import { endWorkerCommands } from "./worker-commands.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -22,16 +25,19 @@ class Outcome<T> extends Promise<T> {
   }
 }
 
-/** The work that keeps a lock beyond its holder's function: what the holder tracks, and the processes that the lock's signal kills. */
+/** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
-  readonly #running = new Set<{ name: string; child?: Child }>();
+  readonly since = now();
+  readonly #running = new Set<{ name: string }>();
   readonly #changed = new Condition();
-  readonly #firstChild = countStarts();
-  #onKill: ((child: Child, isEndSignal: boolean) => void) | undefined;
+  readonly #firstChild = addLock();
+  readonly #children = new Set<Child>();
+  /** The children that are jobs. */
+  readonly #kept = new Set<Child>();
   #isClosed = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
-  constructor(readonly context: Context, readonly key: string, readonly isStop: (error: unknown) => boolean) {}
+  constructor(readonly context: Context, readonly key: string, readonly lease: Lease, readonly isStop: (error: unknown) => boolean) {}
 
   get isEmpty(): boolean {
     return this.#running.size === 0;
@@ -39,7 +45,7 @@ export class Jobs {
 
   /** Whether a process or worker thread runs that has started while the lock was held, and is no job. */
   get hasUntrackedChildren(): boolean {
-    return findChildren(this.#firstChild).some((child) => ![...this.#running].some((job) => job.child === child));
+    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child));
   }
 
   track(start: Job | (() => Job)): Job {
@@ -54,9 +60,17 @@ export class Jobs {
       throw error;
     }
 
-    const job = typeof start === "function" ? reportKills(start, (child) => this.#addChild(child)) : start;
+    const [since, job] = [now(), typeof start === "function" ? start() : start];
     if (job instanceof ChildProcess || job instanceof Worker) {
-      this.#addChild(observe(job));
+      this.own(observe(job));
+      this.keep(observe(job));
+
+      // The processes of execa are also promises.
+      const outcome = "then" in job ? this.#trackPromise(job as PromiseLike<unknown>, since) : undefined;
+      for (const name of outcome ? (["then", "catch", "finally"] as const) : []) {
+        Reflect.defineProperty(job, name, { value: outcome![name].bind(outcome), configurable: true, writable: true });
+      }
+
       return job;
     }
 
@@ -66,43 +80,44 @@ export class Jobs {
 
     // The promises of `exec` and `execFile` reject at a timeout or an abort, while their process still works.
     const child = "child" in job && job.child instanceof ChildProcess ? { child: this.track(job.child) } : {};
-    return Object.assign(this.#trackPromise(job), child);
+    return Object.assign(this.#trackPromise(job, since), child);
   }
 
-  /**
-   * Called once, before the lock's signal aborts. The processes that it kills become jobs, because `execFile` and its kin reject as soon
-   * as they have sent SIGTERM.
-   * @param isCancelled Whether the work is cut short. Another signal with the same cause can then have killed them already.
-   */
-  expectKills(isCancelled: boolean): void {
-    // A listener can begin the release. Libraries such as execa kill a few microtasks later.
-    const earlier = new Set(findChildren().filter(({ handle }) => handle instanceof ChildProcess));
-    if (earlier.size > 0) {
-      this.#add("the listeners of its signal", setImmediate().then(() => earlier.clear()));
-    }
-
-    // Node kills a command at its start if its signal has aborted. Other processes of the program must stay untouched.
-    const isOwn = (child: Child) => child.locks.some((lock) => lock.jobs === this);
-    const adopt = (child: Child) => [this, ...child.locks.map((lock) => lock.jobs)].forEach((jobs) => jobs.#addChild(child));
-    this.#onKill = (child, isEndSignal) => {
-      // A command of the work can have any `killSignal`.
-      const isCommand = child.isNew || (earlier.has(child) && child.number >= this.#firstChild);
-      if (isCommand || (isEndSignal && (earlier.has(child) || isOwn(child)))) {
-        child.recordDescendants();
-        adopt(child);
-      }
-    };
-    killListeners.add(this.#onKill);
-    if (isCancelled) {
-      // A listener can kill a tracked process by its id or group.
-      this.#running.forEach(({ child }) => child?.recordDescendants());
-      findChildren(this.#firstChild).filter((child) => child.isKilled && (child.isTracked || isOwn(child))).forEach(adopt);
+  /** Records that a child belongs to the lock. It would survive a crash, so the lease must then expire. */
+  own(child: Child): void {
+    if (!this.#isClosed) {
+      child.owners.add(this);
+      this.#children.add(child);
+      this.#updateCrashProof();
     }
   }
 
-  ignoreKills(): void {
-    if (this.#onKill) {
-      killListeners.delete(this.#onKill);
+  /** Called when a child has exited. A job also waits for its descendants. */
+  disown(child: Child): void {
+    if (!this.#kept.has(child) && this.#children.delete(child)) {
+      child.owners.delete(this);
+      this.#updateCrashProof();
+    }
+  }
+
+  /** Makes a child a job. */
+  keep(child: Child): void {
+    if (!this.#kept.has(child)) {
+      this.#kept.add(child);
+      this.#add(child.name, child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child)));
+    }
+  }
+
+  /** Called before the lock's signal cancels the work. A listener can stop a tracked child in any way, such as a message. */
+  cutShort(): void {
+    this.#kept.forEach((child) => child.cutShort());
+  }
+
+  /** Called when a promise of the work has failed. That of a pool's task fails at a timeout, while its command still runs. */
+  reportFailure(since: number): void {
+    const ended = this.#isClosed ? undefined : endWorkerCommands(since, this.context.stopTimeoutMs);
+    if (ended) {
+      this.#add("the processes of workers", ended);
     }
   }
 
@@ -122,18 +137,22 @@ export class Jobs {
 
   /** Waits for the jobs, and accepts no further ones. */
   async close(): Promise<void> {
+    // A listener of the signal can begin the release before the others have run. Libraries such as execa kill a few microtasks later.
+    await (this.#children.size > 0 ? setImmediate() : undefined);
     while (!this.isEmpty) {
       await this.untilEnded();
     }
 
     this.#isClosed = true;
-    this.ignoreKills();
+    this.#children.forEach((child) => this.disown(child));
+    removeLock();
   }
 
   /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
-  #trackPromise(job: PromiseLike<unknown>): Promise<unknown> {
+  #trackPromise(job: PromiseLike<unknown>, since: number): Promise<unknown> {
     const outcome = new Outcome((resolve) => resolve(job));
     this.#add("a tracked promise", outcome.catch(async (error: unknown) => {
+      this.reportFailure(since);
       await setImmediate();
       void (outcome.isRead || this.isStop(error) || this.context.warn(`a job of ${this.key} has failed`, error));
     }));
@@ -141,15 +160,12 @@ export class Jobs {
     return outcome;
   }
 
-  #addChild(child: Child): void {
-    if (!this.#isClosed) {
-      child.isTracked = true;
-      this.#add(child.name, child.untilEnded(), child);
-    }
+  #updateCrashProof(): void {
+    this.context.leases.setCrashProof(this.lease, this.#children.size === 0);
   }
 
-  #add(name: string, ended: Promise<unknown>, child?: Child): void {
-    const job = { name, child };
+  #add(name: string, ended: Promise<unknown>): void {
+    const job = { name };
     this.#running.add(job);
     void ended.finally(() => {
       this.#running.delete(job);

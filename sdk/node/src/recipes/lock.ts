@@ -1,9 +1,10 @@
 import type { ChildProcess, PromiseWithChild } from "node:child_process";
-import { setImmediate } from "node:timers";
 import type { Worker } from "node:worker_threads";
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
+import { signalOwners } from "./children.js";
+import { runInFlow, runListeners } from "./flow.js";
 import { type Job, Jobs } from "./jobs.js";
 import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
@@ -56,7 +57,7 @@ export class Lock implements AsyncDisposable {
     this.fencingToken = position.ticket.token;
     this.key = position.ticket.key;
     this.position = position;
-    this.jobs = new Jobs(position.context, this.key, (error) => isCausedBy(this.#stop?.signal, error));
+    this.jobs = new Jobs(position.context, this.key, position.lease, (error) => isCausedBy(this.#stop?.signal, error));
     this.supervisor = new Supervisor(this, maxHoldMs);
     this.#onEnd = onEnd;
     this.#letExit = position.context.retain();
@@ -69,6 +70,7 @@ export class Lock implements AsyncDisposable {
   /** Aborts when the work must stop: the lock may be lost, it is released, or the client closes. Its reason says why. */
   get signal(): AbortSignal {
     this.#stop ??= createController();
+    signalOwners.set(this.#stop.signal, this.jobs);
     if (this.isLost) {
       this.#abort();
     }
@@ -78,6 +80,7 @@ export class Lock implements AsyncDisposable {
 
   /** Aborts when an operator hands this leadership over. Stop the work, and release it. `runAsLeader` does that itself. */
   get handover(): AbortSignal {
+    signalOwners.set(this.position.handover.signal, this.jobs);
     return this.position.handover.signal;
   }
 
@@ -101,6 +104,11 @@ export class Lock implements AsyncDisposable {
     }
   }
 
+  /** @internal Whether its work was signalled. */
+  get isStopped(): boolean {
+    return this.#stopped !== undefined;
+  }
+
   /** @internal Whether the holder has ended its work. */
   get isReleasing(): boolean {
     return this.#releasing !== undefined;
@@ -114,7 +122,7 @@ export class Lock implements AsyncDisposable {
   track<T>(job: PromiseWithChild<T> | (() => PromiseWithChild<T>)): PromiseWithChild<T>;
   track<T>(job: PromiseLike<T> | (() => PromiseLike<T>)): Promise<T>;
   track(job: Job | (() => Job)): Job {
-    return this.jobs.track(job);
+    return this.jobs.track(typeof job === "function" ? () => runInFlow(this, () => job()) : job);
   }
 
   /**
@@ -139,10 +147,8 @@ export class Lock implements AsyncDisposable {
   stop(reason: unknown): void {
     if (!this.#stopped) {
       this.#stopped = { reason };
-
-      // The work can also use the signal in its options, and a job can read this one later.
-      if (this.#stop || reason !== RELEASED || !this.jobs.isEmpty) {
-        this.jobs.expectKills(reason !== RELEASED);
+      if (reason !== RELEASED) {
+        this.jobs.cutShort();
       }
     }
 
@@ -151,7 +157,9 @@ export class Lock implements AsyncDisposable {
   }
 
   #abort(): void {
-    this.#stop?.abort(this.#stopped!.reason);
+    if (this.#stop && !this.#stop.signal.aborted) {
+      runListeners(this, () => this.#stop!.abort(this.#stopped!.reason));
+    }
   }
 
   async #release(): Promise<void> {
@@ -182,12 +190,9 @@ export class Lock implements AsyncDisposable {
     this.#explaining = explainLoss(this.position, loss);
 
     // A callback that throws must not interrupt the session, or the other callbacks.
-    this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => callback(loss)));
+    this.#callbacks.splice(0).forEach((callback) => queueMicrotask(() => runListeners(this, () => callback(loss))));
     if (!this.isScoped) {
       queueMicrotask(this.#onEnd);
-
-      // Its holder may never call `release`.
-      setImmediate(() => this.isScoped || this.jobs.ignoreKills());
     }
   }
 }

@@ -63,6 +63,9 @@ export async function runAsLeader(
       if (!state.isDone && !leadership.isLost) {
         await finish(leadership, work);
         state.isDone = !leadership.isLost;
+
+        // Work that resigns at once would otherwise be repeated without a break.
+        await (leadership.isReleasing ? context.retaining(pause(RETRY_MS, signal)).catch(ignore) : undefined);
       }
     } catch (error) {
       if (!isCausedBy(leadership.signal, error)) {
@@ -109,6 +112,8 @@ async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
     await lock.jobs.untilEnded();
     return result;
   } catch (error) {
+    lock.jobs.reportFailure(lock.jobs.since);
+
     // Work that was signalled usually ends with an error, which is no failure.
     if (!lock.isLost) {
       const text = types.isNativeError(error) ? `${error.name}: ${error.message}` : inspect(error);

@@ -61,10 +61,15 @@ export class SessionFile {
   }
 
   add(lease: bigint): void {
-    const line = this.#freeLines.pop() ?? this.#lines.size;
-    this.#lines.set(lease, line);
+    this.#lines.set(lease, this.#freeLines.pop() ?? this.#lines.size);
+    this.show(lease, true);
+  }
+
+  /** Writes the line of a lease, or zeros, which are no id. */
+  show(lease: bigint, isShown: boolean): void {
+    const [line, text] = [this.#lines.get(lease), (isShown ? lease : 0n).toString(16).padStart(16, "0")];
     try {
-      fs.writeSync(this.#file, `${lease.toString(16).padStart(16, "0")}\n`, this.#start + line * LINE_LENGTH);
+      void (line === undefined || fs.writeSync(this.#file, `${text}\n`, this.#start + line * LINE_LENGTH));
     } catch {
       // The disk is full. After a crash, this lease expires.
     }
@@ -100,7 +105,7 @@ function findAbandoned(path: string): bigint[] | undefined {
     const identity = tryLock((file = fs.openSync(path, "r")));
     const [first, ...lines] = fs.readFileSync(file, "ascii").split("\n");
     const leases = lines.filter((line) => first === identity && /^[\da-f]{16}$/.test(line));
-    return identity ? leases.map((line) => BigInt(`0x${line}`)) : undefined;
+    return identity ? leases.map((line) => BigInt(`0x${line}`)).filter(Boolean) : undefined;
   } catch {
     // The file belongs to another user, or was just deleted.
     return undefined;

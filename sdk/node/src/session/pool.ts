@@ -72,6 +72,11 @@ export class LeasePool {
     this.#file?.discard();
   }
 
+  /** Sets whether the next process may revoke a lease after a crash of this one. */
+  setCrashProof(lease: Lease, isEnabled: boolean): void {
+    this.#file?.show(lease.id, isEnabled);
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#spares.splice(0).forEach(({ lease }) => void this.revoke(lease));

@@ -1,4 +1,4 @@
-// The ways in which Node programs use the client. The arguments are the name of a case and the endpoints.
+// The ways in which Node programs use the client.
 import { deepEqual, doesNotMatch, equal, match, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
@@ -9,14 +9,9 @@ import { tmpdir } from "node:os";
 import { inspect, promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { Client, LockBusyError, LockLostError } from "coordination-client";
-
-const [name, endpoints] = [`node-${process.argv[2]}`, process.argv[3]];
-const warnings = [];
-const client = new Client({ endpoints, stopTimeoutMs: 200, onWarning: (warning) => warnings.push(warning.message) });
-const other = new Client({ endpoints });
-const stopped = (lock) => lock.signal.aborted || once(lock.signal, "abort");
-const remove = ({ key }) =>
-  fetch(`${endpoints.split(",")[0]}/v3/kv/deleterange`, { method: "POST", body: `{"key":"${Buffer.from(key).toString("base64")}"}` });
+import {
+  assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, using, warnings,
+} from "./cases.mjs";
 
 async function readDescription(key) {
   const body = JSON.stringify({ key: Buffer.from(key).toString("base64") });
@@ -24,37 +19,7 @@ async function readDescription(key) {
   return kvs && JSON.parse(Buffer.from(kvs[0].value, "base64"));
 }
 
-/** Asserts that a call keeps the lock until `finish` ends its work. */
-async function assertHeldUntil(call, finish) {
-  const ended = call.catch(() => {});
-  equal(await other.tryLock(name, { waitMs: 250 }), null);
-  finish();
-  await ended;
-  await (await other.tryLock(name)).release();
-}
-
-// The shell's child runs until the test closes its connection, or until it is terminated.
-const script = (first = "") => `bash -c '${first} exec cat </dev/tcp/127.0.0.1/${server.address().port}'; true`;
-const connected = async () => (await once(server, "connection"))[0].resume();
-
-const runProgram = (program) =>
-  promisify(execFile)(process.execPath, ["--input-type=module", "-e", `import { Client } from "coordination-client"; ${program}`]);
-
-/** Like `await using`, which Node 20 lacks. */
-async function using(lock, work) {
-  const dispose = lock[Symbol.asyncDispose];
-  try {
-    return await work(lock);
-  } finally {
-    await dispose.call(lock);
-  }
-}
-
-// As in a service, the event loop is never empty.
-const server = createServer().listen(0, "127.0.0.1");
-await once(server, "listening");
-
-await {
+await runCase({
   async sigterm() {
     const closed = once(process, "SIGTERM").then(() => client.close());
     await client.withLock(name, async (lock) => {
@@ -144,147 +109,6 @@ await {
       await own.close();
       equal(await other.tryLock(name, { waitMs: 500 }), null);
     });
-  },
-  async children() {
-    const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
-    const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
-    const killLater = (lock, child) => once(lock.signal, "abort").then(() => child.kill());
-    const unscoped = async (own) => {
-      const lock = await own.lock(name);
-      await stubborn(lock).finally(() => lock.release());
-    };
-    const releaseAtAbort = (lock) => {
-      lock.signal.addEventListener("abort", () => lock.release());
-      return stubborn(lock).finally(() => lock.release());
-    };
-    const nested = (own, choose) => own.withLock(`${name}-outer`, (outer) => own.withLock(name, (lock) => stubborn(choose(outer, lock))));
-    const probed = (lock) => {
-      const call = stubborn(lock);
-      call.child.kill(0);
-      return call;
-    };
-    const group = (lock) => {
-      const { pid } = lock.track(spawn(script('trap "" TERM;'), { shell: true, detached: true }));
-      lock.signal.addEventListener("abort", () => process.kill(-pid));
-    };
-    const thread = (lock, stop) => {
-      const program = `require("node:child_process").exec(${JSON.stringify(script('trap "" TERM;'))});
-        require("node:worker_threads").parentPort.on("message", () => process.exit());`;
-      const worker = new Worker(program, { eval: true });
-      lock.signal.addEventListener("abort", () => worker[stop](0));
-      return worker;
-    };
-    const hangUp = ({ signal }) => once(spawn(script('trap "" TERM;'), { shell: true, signal, killSignal: "SIGHUP" }), "exit");
-    for (const start of [
-      ...["terminate", "postMessage"].map((stop) => (own) => own.withLock(name, (lock) => void lock.track(thread(lock, stop)))),
-      (own) => own.withLock(name, (lock) => lock.track(() => once(thread(lock, "terminate"), "exit"))),
-      (own) => own.withLock(name, hangUp),
-      (own) => own.withLock(name, releaseAtAbort), async (own) => releaseAtAbort(await own.lock(name)),
-      (own) => nested(own, (outer, lock) => ({ signal: AbortSignal.any([outer.signal, lock.signal]) })),
-      (own) => nested(own, (outer) => outer), (own) => own.withLock(name, probed), (own) => own.withLock(name, group),
-      (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
-      (own) => own.withLock(name, (lock) => killLater(lock, spawn(script('trap "" TERM;'), { shell: true }))),
-      (own) => own.withLock(name, (lock) => Promise.race([lock.track(promisify(exec)(script())), stopped(lock)])),
-    ]) {
-      const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: (warning) => warnings.push(warning.message) });
-      const [call, child] = [start(own).catch(() => {}), await connected()];
-      await own.close();
-      await assertHeldUntil(call, () => child.end());
-    }
-
-    ok(warnings.some((warning) => /waits for the process sh/.test(warning)));
-
-    // The work uses only the signal in its options, or starts a command after the signal and then kills it.
-    for (const isLate of [false, true]) {
-      const [stop, early] = [new AbortController(), new AbortController()];
-      const work = async () => {
-        early.abort();
-        await new Promise((resolve) => setTimeout(resolve));
-        await stubborn(stop);
-      };
-      const [call, child] = [client.withLock(name, work, { signal: (isLate ? early : stop).signal }).catch(() => {}), await connected()];
-      stop.abort();
-      await assertHeldUntil(call, () => child.end());
-    }
-
-    // A leader's command gets a grace period.
-    const [resign, grace] = [new AbortController(), new AbortController()];
-    const [leading, command] = [client.runAsLeader(name, () => stubborn(grace), { signal: resign.signal }), await connected()];
-    resign.abort();
-    ok(await other.leader(name));
-    grace.abort();
-    await rejects(other.campaign(name, "next", { signal: AbortSignal.timeout(250) }), { name: "TimeoutError" });
-    await Promise.all([leading, command.end()]);
-
-    // The program's other processes keep no cancelled lock.
-    const leadership = await client.campaign(name, "me");
-    const [unrelated, bystander] = [spawn(`trap "" TERM; ${script()}`, { shell: true }), await connected()];
-    unrelated.kill();
-    await Promise.all([remove(leadership), stopped(leadership)]);
-    await leadership.release();
-    await Promise.all([once(bystander, "close"), bystander.end()]);
-
-    // Another worker ends after the cancellation. Its command must get no signal.
-    const idle = "require('node:worker_threads').parentPort.on('message', () => process.exit())";
-    const neighbour = new Worker(`require("node:child_process").exec(${JSON.stringify(script())}); ${idle}`, { eval: true });
-    const [spared, cancel] = [await connected(), new AbortController()];
-    const { call: withWorker } = await new Promise((resolve) => {
-      const call = client.withLock(name, async (lock) => {
-        const worker = lock.track(new Worker(idle, { eval: true }));
-        cancel.abort();
-        await neighbour.terminate();
-        await worker.terminate();
-        resolve({ call });
-      }, { signal: cancel.signal });
-    });
-    await assertHeldUntil(withWorker, () => spared.end());
-
-    // A signal that does not end a helper keeps no lock.
-    const helper = spawn("sleep", ["600"]);
-    await client.withLock(name, ({ signal }) => signal.addEventListener("abort", () => helper.kill("SIGCONT")));
-    helper.kill();
-
-    // A tracked shell starts a command after its kill, or its group is killed without a cancellation.
-    for (const isGroup of [false, true]) {
-      const command = `${isGroup ? "" : 'trap "" TERM;'} echo; read line; (${script('trap "" TERM;')}) & read line`;
-      const shell = spawn(command, { shell: true, detached: true });
-      await once(shell.stdout, "data");
-      const { call } = await new Promise((resolve) => {
-        const held = client.withLock(name, (lock) => void resolve({ call: held, job: lock.track(shell) }));
-      });
-      void (isGroup || shell.kill());
-      shell.stdin.write("\n");
-      const child = await connected();
-      equal(await other.tryLock(name, { waitMs: 250 }), null);
-      void (isGroup ? process.kill(-shell.pid) : shell.stdin.end());
-      await assertHeldUntil(call, () => child.end());
-    }
-
-    // After a close, the event loop is empty although a child runs. The lock must be left to expire.
-    const [connection] = await Promise.all([connected(), runProgram(`
-      import { spawn } from "node:child_process";
-      const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000 });
-      await client.lock("${name}-unref");
-      spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }).unref();
-      await (async () => void (await client.close()))();`)]);
-    equal(await other.tryLock(`${name}-unref`), null);
-    await Promise.all([once(connection, "close"), connection.end()]);
-
-    // After a loss, the client terminates what the killed shell has left, and the next work follows its end.
-    const drain = ({ signal }) => new Promise((end) => spawn(script(), { shell: true, signal }).on("error", () => {}).on("close", end));
-    const counts = [];
-    await client.runAsLeader(name, async (leadership) => {
-      const start = [run, drain][counts.push(await promisify(server.getConnections).call(server)) - 1];
-      await (start && Promise.all([start(leadership), connected().then(() => remove(leadership))]));
-    });
-    deepEqual(counts, [0, 0, 0]);
-
-    // It does the same at a stop.
-    for (const work of [run, drain]) {
-      const stop = new AbortController();
-      await Promise.all([client.runAsLeader(name, work, { signal: stop.signal }), connected().then(() => stop.abort())]);
-      equal(await other.leader(name), null);
-    }
   },
   async exit() {
     const sessionDirectory = mkdtempSync(`${tmpdir()}/sessions-`);
@@ -460,6 +284,11 @@ await {
     const rounds = [() => JSON.parse(""), (leadership) => remove(leadership).then(() => stopped(leadership)), () => "done"];
     await client.runAsLeader(name, (leadership) => rounds.shift()(leadership));
     deepEqual([rounds.length, warnings.length, await other.leader(name)], [0, 3, null]);
+
+    // Work that resigns is repeated after a pause.
+    const starts = [];
+    await client.runAsLeader(name, (leadership) => starts.push(performance.now()) === 1 && leadership.release());
+    ok(starts[1] - starts[0] > 900);
   },
   async reasons() {
     const read = async (timeline, count) => {
@@ -587,6 +416,4 @@ await {
     await rejects(client.register(name, { address: "a", metadata: { token: 1n } }), /BigInt/);
     await rejects(client.register(name, { address: "" }), /address/);
   },
-}[process.argv[2]]();
-await Promise.all([client.close(), other.close()]);
-server.close();
+});

@@ -1,0 +1,101 @@
+import { ChildProcess } from "node:child_process";
+import type { Worker } from "node:worker_threads";
+import { now } from "../time.js";
+import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
+import type { Jobs } from "./jobs.js";
+import type { Process } from "./processes.js";
+import { endWorkerCommands } from "./worker-commands.js";
+
+/** Other signals, such as SIGHUP, need not end a process. */
+const END_SIGNALS = /^(SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
+
+/** Node reports the exit of a worker shortly before its thread has ended. */
+const THREAD_END_MS = 200;
+
+/** A process or worker thread. If it is cut short, it keeps its locks until it has ended, and all the processes that it has started. */
+export class Child {
+  readonly owners = new Set<Jobs>();
+  readonly #descendants: Process[] = [];
+  #exited = Promise.resolve();
+  #ended: Promise<void> | undefined;
+  #isCutShort = false;
+  /** The signal that its descendants have missed. */
+  #signal: NodeJS.Signals | undefined;
+
+  /**
+   * @param number The count of earlier starts.
+   * @param signals The signals in its options.
+   * @param mark The variable in its environment.
+   */
+  constructor(
+    readonly handle: ChildProcess | Worker, readonly number: number, readonly signals: AbortSignal[] = [], readonly mark?: string,
+  ) {}
+
+  get name(): string {
+    return this.handle instanceof ChildProcess ? `the process ${this.handle.spawnfile} (${this.handle.pid})` : "a worker thread";
+  }
+
+  /** A failed spawn has no id, and no event `exit`. */
+  get hasExited(): boolean {
+    const { handle } = this;
+    return handle instanceof ChildProcess ? !handle.pid || (handle.exitCode ?? handle.signalCode) !== null : handle.threadId === -1;
+  }
+
+  /** Called once, after its start. Its locks know of its exit before the program does. */
+  followExit(onExit: () => void): void {
+    const { handle } = this;
+    this.#exited = new Promise((resolve) => {
+      const end = (isSuccess: boolean) => {
+        void (isSuccess || this.cutShort());
+        this.owners.forEach((jobs) => jobs.disown(this));
+        onExit();
+        resolve();
+      };
+
+      // The workers of a pool also exit with 0 in the middle of a task.
+      const isWorker = !(handle instanceof ChildProcess) || handle.connected;
+      void (this.hasExited ? end(true) : handle.prependOnceListener("exit", (code) => end(code === 0 && !isWorker)));
+    });
+  }
+
+  isEndedBy(signal: string | number): boolean {
+    return signal !== 0 && (END_SIGNALS.test(`${signal}`) || this.signals.some((one) => one.aborted));
+  }
+
+  beforeKill(signal: string | number): void {
+    if (this.isEndedBy(signal)) {
+      this.#signal = /^(SIGKILL|9)$/i.test(`${signal}`) ? "SIGKILL" : (this.#signal ?? "SIGTERM");
+      void (this.hasExited || this.cutShort());
+    }
+  }
+
+  /** Called when it is told to end, or has failed. It makes its locks wait. */
+  cutShort(): void {
+    this.#isCutShort = true;
+    if (this.owners.size > 0 && this.handle instanceof ChildProcess && !this.hasExited) {
+      // This also finds the processes without its mark, which is impossible after its exit.
+      this.#descendants.push(...findDescendants(this.handle.pid!));
+    }
+
+    this.owners.forEach((jobs) => jobs.keep(this));
+  }
+
+  /** Waits for its exit. It can stop its descendants in its own way, so they get their signal only then. */
+  untilEnded(): Promise<void> {
+    return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
+  }
+
+  async #endDescendants(): Promise<void> {
+    const [{ handle }, owners, exitedAt] = [this, [...this.owners], now()];
+    if (!(handle instanceof ChildProcess)) {
+      await endWorkerCommands(Math.min(...owners.map((jobs) => jobs.since)), THREAD_END_MS);
+      return;
+    }
+
+    // After any other end than a kill through its object, they can be cleaning up already.
+    const isDue = ({ lease, context }: Jobs) => lease.cause !== undefined || now() - exitedAt >= context.stopTimeoutMs;
+    await endDescendants(
+      () => [...this.#descendants, ...findOrphans(handle.pid!, this.mark)],
+      () => this.#signal ?? (handle.killed || owners.some(isDue) ? "SIGTERM" : undefined));
+  }
+}

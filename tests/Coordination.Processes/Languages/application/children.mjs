@@ -1,0 +1,321 @@
+// The child processes and worker threads of a lock's work in Node.
+import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { exec, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir, uptime } from "node:os";
+import { promisify } from "node:util";
+import { Worker } from "node:worker_threads";
+import { Client } from "coordination-client";
+import {
+  assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, using, warnings,
+} from "./cases.mjs";
+
+const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
+const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
+
+await runCase({
+  async cancelled() {
+    const killLater = (lock, child) => once(lock.signal, "abort").then(() => child.kill());
+    const unscoped = async (own) => {
+      const lock = await own.lock(name);
+      await stubborn(lock).finally(() => lock.release());
+    };
+    const releaseAtAbort = (lock) => {
+      lock.signal.addEventListener("abort", () => lock.release());
+      return stubborn(lock).finally(() => lock.release());
+    };
+    const nested = (own, choose) => own.withLock(`${name}-outer`, (outer) => own.withLock(name, (lock) => stubborn(choose(outer, lock))));
+    const probed = (lock) => {
+      const call = stubborn(lock);
+      call.child.kill(0);
+      return call;
+    };
+    const group = (lock) => {
+      const { pid } = lock.track(spawn(script('trap "" TERM;'), { shell: true, detached: true }));
+      lock.signal.addEventListener("abort", () => process.kill(-pid));
+    };
+    const thread = (lock, stop) => {
+      const program = `require("node:child_process").exec(${JSON.stringify(script('trap "" TERM;'))});
+        require("node:worker_threads").parentPort.on("message", () => process.exit());`;
+      const worker = new Worker(program, { eval: true });
+      lock.signal.addEventListener("abort", () => worker[stop](0));
+      return worker;
+    };
+    const hangUp = ({ signal }) => once(spawn(script('trap "" TERM;'), { shell: true, signal, killSignal: "SIGHUP" }), "exit");
+    for (const start of [
+      ...["terminate", "postMessage"].map((stop) => (own) => own.withLock(name, (lock) => void lock.track(thread(lock, stop)))),
+      (own) => own.withLock(name, (lock) => lock.track(() => once(thread(lock, "terminate"), "exit"))),
+      (own) => own.withLock(name, hangUp),
+      (own) => own.withLock(name, releaseAtAbort), async (own) => releaseAtAbort(await own.lock(name)),
+      (own) => nested(own, (outer, lock) => ({ signal: AbortSignal.any([outer.signal, lock.signal]) })),
+      (own) => nested(own, (outer) => outer), (own) => own.withLock(name, probed), (own) => own.withLock(name, group),
+      (own) => own.withLock(name, stubborn), unscoped, async (own) => using(await own.lock(name), stubborn),
+      (own) => own.withLock(name, (lock) => killLater(lock, spawn(script('trap "" TERM;'), { shell: true }))),
+      (own) => own.withLock(name, (lock) => Promise.race([lock.track(promisify(exec)(script())), stopped(lock)])),
+    ]) {
+      const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: (warning) => warnings.push(warning.message) });
+      const [call, child] = [start(own).catch(() => {}), await connected()];
+      await own.close();
+      await assertHeldUntil(call, () => child.end());
+    }
+
+    ok(warnings.some((warning) => /waits for the process sh/.test(warning)));
+  },
+  async options() {
+    // The work uses only the signal in its options, or starts a command after the signal and then kills it.
+    for (const isLate of [false, true]) {
+      const [stop, early] = [new AbortController(), new AbortController()];
+      const work = async () => {
+        early.abort();
+        await new Promise((resolve) => setTimeout(resolve));
+        await stubborn(stop);
+      };
+      const [call, child] = [client.withLock(name, work, { signal: (isLate ? early : stop).signal }).catch(() => {}), await connected()];
+      stop.abort();
+      await assertHeldUntil(call, () => child.end());
+    }
+
+    // A leader's command gets a grace period.
+    const [resign, grace] = [new AbortController(), new AbortController()];
+    const [leading, command] = [client.runAsLeader(name, () => stubborn(grace), { signal: resign.signal }), await connected()];
+    resign.abort();
+    ok(await other.leader(name));
+    grace.abort();
+    await rejects(other.campaign(name, "next", { signal: AbortSignal.timeout(250) }), { name: "TimeoutError" });
+    await Promise.all([leading, command.end()]);
+  },
+  async bystanders() {
+    // The program's other processes keep no cancelled lock.
+    const leadership = await client.campaign(name, "me");
+    const [unrelated, bystander] = [spawn(`trap "" TERM; ${script()}`, { shell: true }), await connected()];
+    unrelated.kill();
+    await Promise.all([remove(leadership), stopped(leadership)]);
+    await leadership.release();
+    await Promise.all([once(bystander, "close"), bystander.end()]);
+
+    // Another worker ends after the cancellation. Its command must get no signal.
+    const idle = "require('node:worker_threads').parentPort.on('message', () => process.exit())";
+    const neighbour = new Worker(`require("node:child_process").exec(${JSON.stringify(script())}); ${idle}`, { eval: true });
+    const [spared, cancel] = [await connected(), new AbortController()];
+
+    // Start times have a precision of 10 ms.
+    for (const begin = uptime(); uptime() < begin + 0.05; await other.holder(name));
+    const terminated = once(cancel.signal, "abort").then(() => neighbour.terminate());
+    const { call: withWorker } = await new Promise((resolve) => {
+      const call = client.withLock(name, async (lock) => {
+        const worker = lock.track(new Worker(idle, { eval: true }));
+        cancel.abort();
+        await terminated;
+        await worker.terminate();
+        resolve({ call });
+      }, { signal: cancel.signal });
+    });
+    await withWorker;
+    ok(!spared.readableEnded);
+    await once(spared.end(), "close");
+
+    // A signal that does not end a helper keeps no lock.
+    const helper = spawn("sleep", ["600"]);
+    await client.withLock(name, ({ signal }) => signal.addEventListener("abort", () => helper.kill("SIGCONT")));
+    helper.kill();
+  },
+  async shells() {
+    // A tracked shell starts a command after its kill, or its group is killed without a cancellation.
+    for (const isGroup of [false, true]) {
+      const command = `${isGroup ? "" : 'trap "" TERM;'} echo; read line; (${script('trap "" TERM;')}) & read line`;
+      const shell = spawn(command, { shell: true, detached: true });
+      await once(shell.stdout, "data");
+      const { call } = await new Promise((resolve) => {
+        const held = client.withLock(name, (lock) => void resolve({ call: held, job: lock.track(shell) }));
+      });
+      void (isGroup || shell.kill());
+      shell.stdin.write("\n");
+      const child = await connected();
+      equal(await other.tryLock(name, { waitMs: 250 }), null);
+      void (isGroup ? process.kill(-shell.pid) : shell.stdin.end());
+      await assertHeldUntil(call, () => child.end());
+    }
+  },
+  async unreferenced() {
+    // After a close, the event loop is empty although a child runs. The lock must be left to expire.
+    const [connection] = await Promise.all([connected(), runProgram(`
+      import { spawn } from "node:child_process";
+      const client = new Client({ endpoints: "${endpoints}", ttlMs: 600_000 });
+      await client.lock("${name}-unref");
+      spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }).unref();
+      await (async () => void (await client.close()))();`)]);
+    equal(await other.tryLock(`${name}-unref`), null);
+    await Promise.all([once(connection, "close"), connection.end()]);
+  },
+  async successors() {
+    // After a loss, the client terminates what the killed shell has left, and the next work follows its end.
+    const drain = ({ signal }) => new Promise((end) => spawn(script(), { shell: true, signal }).on("error", () => {}).on("close", end));
+    const counts = [];
+    await client.runAsLeader(name, async (leadership) => {
+      const start = [run, drain][counts.push(await promisify(server.getConnections).call(server)) - 1];
+      await (start && Promise.all([start(leadership), connected().then(() => remove(leadership))]));
+    });
+    deepEqual(counts, [0, 0, 0]);
+
+    // It does the same at a stop.
+    for (const work of [run, drain]) {
+      const stop = new AbortController();
+      await Promise.all([client.runAsLeader(name, work, { signal: stop.signal }), connected().then(() => stop.abort())]);
+      equal(await other.leader(name), null);
+    }
+  },
+
+  /** A command ends by a timeout or by another program, and leaves its child behind. */
+  async interrupted() {
+    const command = script('trap "" TERM;');
+    const flowless = async (work) => using(await client.lock(name), work);
+    const scoped = (work) => client.withLock(name, work);
+    const hangUp = (child) => child.kill("SIGHUP");
+    const fromOutside = (child) => process.kill(child.pid, "SIGKILL");
+    const ended = (child) => once(child, "exit");
+    for (const [hold, start, stop] of [
+      [scoped, () => exec(command), (child) => child.kill()], [scoped, () => exec(command), fromOutside],
+      [flowless, ({ signal }) => exec(command, { signal }), hangUp],
+      [flowless, ({ signal }) => exec(command, { signal: AbortSignal.any([signal, new AbortController().signal]) }), hangUp],
+      [flowless, ({ signal }) => spawn(command, { shell: true, cancelSignal: signal }), fromOutside],
+      [flowless, (lock) => lock.track(exec(command)), fromOutside], [flowless, (lock) => lock.track(exec(command)), hangUp],
+      [scoped, () => exec(`trap "exit 1" HUP; (${command}) & wait`), hangUp],
+      [scoped, () => exec(`(${command}) & read line; exit 1`), (child) => child.stdin.end()],
+      [scoped, () => exec(`env -i ${command}`), (child) => child.kill()],
+    ]) {
+      let child;
+      const [call, connection] = [hold((lock) => ended((child = start(lock)))), await connected()];
+      stop(child);
+      await assertHeldUntil(call, () => connection.end());
+    }
+
+    // The kill of a group has reached the descendants, so their cleanup gets no signal.
+    const patient = new Client({ endpoints, stopTimeoutMs: 600_000 });
+    let group;
+    const cleanup = `(cleanup() { ${script()}; }; trap cleanup TERM; sleep 600 & echo; wait); true`;
+    const stopping = patient.withLock(name, () => ended((group = spawn(cleanup, { shell: true, detached: true }))));
+    while (!group) {
+      await other.holder(name);
+    }
+
+    await once(group.stdout, "data");
+    const [cleaning] = await Promise.all([connected(), process.kill(-group.pid)]);
+    await assertHeldUntil(stopping, () => cleaning.end());
+    await patient.close();
+
+    // A process is also a promise, as in execa. Its failure must not end the program.
+    await client.withLock(name, (lock) => {
+      const promise = Promise.reject(new Error("unread"));
+      lock.track(Object.assign(spawn("true"), { then: promise.then.bind(promise) }));
+    });
+    ok(warnings.some((warning) => warning.endsWith("unread")));
+
+    // SIGKILL reaches the descendants too, also after the exit of their shell.
+    await client.withLock(name, async () => {
+      const [child] = [exec(command), await connected()];
+      await Promise.all([ended(child), child.kill()]);
+      child.kill("SIGKILL");
+    });
+  },
+
+  /** A pool is older than the first lock, and ends its worker when the signal aborts. */
+  async pool() {
+    const program = `require("node:worker_threads").parentPort.on("message", require("node:child_process").exec)`;
+    const [worker, stop] = [new Worker(program, { eval: true }), new AbortController()];
+    const call = client.withLock(name, ({ signal }) => new Promise((resolve) => {
+      signal.addEventListener("abort", () => resolve(void worker.terminate()));
+      worker.postMessage(script('trap "" TERM;'));
+    }), { signal: stop.signal });
+    const connection = await connected();
+    stop.abort();
+    await assertHeldUntil(call, () => connection.end());
+
+    // At a timeout, a pool first rejects its task, and then lets its worker exit. Each worker's command gets the signal.
+    const own = new Client({ endpoints, stopTimeoutMs: 600_000 });
+    const exiting = `(require("node:worker_threads").parentPort ?? process).on("message", (command) =>
+      command ? require("node:child_process").exec(command) : process.exit())`;
+    const fork = () => {
+      const child = spawn(process.execPath, ["-e", exiting], { stdio: [0, 1, 2, "ipc"] });
+      return { postMessage: (message) => child.send(message) };
+    };
+    for (const isTracked of [false, true]) {
+      const [workers, ends] = [[new Worker(exiting, { eval: true }), new Worker(exiting, { eval: true }), fork()], []];
+      const task = async () => {
+        for (const one of workers) {
+          one.postMessage(script());
+          ends.push(once(await connected(), "close"));
+        }
+
+        server.emit("timeout");
+        throw new Error("timeout");
+      };
+      const timedOut = own.withLock(name, (lock) => (isTracked ? lock.track(task).catch(() => {}) : task())).catch(() => {});
+      await once(server, "timeout");
+      await assertHeldUntil(timedOut, () => workers.forEach((one) => one.postMessage("")));
+      await Promise.all(ends);
+    }
+
+    // The function itself waits for the end of its pool.
+    let child;
+    const waited = client.withLock(name, () => {
+      child = spawn(process.execPath, ["-e", exiting], { stdio: [0, 1, 2, "ipc"] });
+      child.send(script('trap "" TERM;'));
+      return once(child, "exit");
+    });
+    const left = await connected();
+    child.send("");
+    await assertHeldUntil(waited, () => left.end());
+    await own.close();
+  },
+
+  /** The lock neither waits for these processes, nor signals them. */
+  async spared() {
+    const [connections, stop] = [[], new AbortController()];
+    const keep = async () => connections.push(await connected());
+
+    // A command starts a daemon, and is killed. Another leaves a process behind, and succeeds.
+    await client.withLock(name, async () => {
+      const child = exec(`setsid --fork ${script()}; echo; exec sleep 600`);
+      await Promise.all([keep(), once(child.stdout, "data")]);
+      await Promise.all([once(child, "exit"), child.kill()]);
+    });
+    await Promise.all([keep(), client.withLock(name, (lock) => void lock.track(exec(`(${script()}) & exit 0`)))]);
+
+    // The program kills its own process in the turn of a cancellation.
+    const { call, lock } = await new Promise((resolve) => {
+      const held = client.withLock(name, (one) => (resolve({ call: held, lock: one }), stopped(one)), { signal: stop.signal });
+    });
+    const [unrelated] = [exec(script()), await keep()];
+    stop.abort();
+    unrelated.kill();
+    await call;
+    ok(lock.signal.aborted);
+
+    // A close cancels two locks, and only one of them has a command.
+    const own = new Client({ endpoints, stopTimeoutMs: 50, onWarning: () => {} });
+    const [neighbour, connection] = [own.withLock(name, stubborn), await connected()];
+    await own.withLock(`${name}-2`, () => own.close());
+    await assertHeldUntil(neighbour, () => connection.end());
+
+    ok(connections.every((one) => !one.closed && !one.readableEnded));
+    await Promise.all(connections.map((one) => once(one.end(), "close")));
+  },
+
+  /** The restart after a crash takes over a lock only if no process of it can run. */
+  async crash() {
+    const options = { endpoints, sessionDirectory: mkdtempSync(`${tmpdir()}/sessions-`), ttlMs: 600_000 };
+    const [connection] = await Promise.all([connected(), rejects(runProgram(`
+      import { spawn } from "node:child_process";
+      const client = new Client(${JSON.stringify(options)});
+      (await client.lock("${name}")).track(spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }));
+      await new Promise((resolve) => client.withLock("${name}-ended", () => new Promise(() => spawn("true").on("close", resolve))));
+      process.kill(process.pid, "SIGKILL");`))]);
+    const restarted = new Client(options);
+    await restarted.withLock(`${name}-ended`, () => {});
+    equal(await restarted.tryLock(name), null);
+    await restarted.close();
+    rmSync(options.sessionDirectory, { recursive: true, force: true });
+    connection.end();
+  },
+});
