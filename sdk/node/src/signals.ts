@@ -56,7 +56,8 @@ export function findSources(signal: AbortSignal): AbortSignal[] {
 }
 
 export function isCausedBy(signal: AbortSignal | undefined, error: unknown): boolean {
-  return signal?.aborted === true && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
+  const { name, cause } = (error ?? {}) as Partial<Error>;
+  return signal?.aborted === true && (error === signal.reason || cause === signal.reason || name === "AbortError");
 }
 
 export const timedOut = new Error("the time is up");

@@ -1,16 +1,16 @@
 import { ChildProcess } from "node:child_process";
 import type { Worker } from "node:worker_threads";
-import { now } from "../time.js";
+import { after, now } from "../time.js";
 import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
 import type { Jobs } from "./jobs.js";
 import type { Process } from "./processes.js";
-import { endWorkerCommands } from "./worker-commands.js";
+import { endWorkerCommands, forks, mainProcesses, recordMainProcesses } from "./worker-commands.js";
 
 /** Other signals, such as SIGHUP, need not end a process. */
 const END_SIGNALS = /^(SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
 
-/** Node reports the exit of a worker shortly before its thread has ended. */
-const THREAD_END_MS = 200;
+/** The end of a worker, its event `exit` and the failure of its task are at most this far apart. */
+const WORKER_END_MS = 200;
 
 /** A process or worker thread. If it is cut short, it keeps its locks until it has ended, and all the processes that it has started. */
 export class Child {
@@ -44,18 +44,24 @@ export class Child {
   /** Called once, after its start. Its locks know of its exit before the program does. */
   followExit(onExit: () => void): void {
     const { handle } = this;
-    this.#exited = new Promise((resolve) => {
-      const end = (isSuccess: boolean) => {
-        void (isSuccess || this.cutShort());
-        this.owners.forEach((jobs) => jobs.disown(this));
-        onExit();
-        resolve();
-      };
+    const leave = () => {
+      this.owners.forEach((jobs) => jobs.disown(this));
+      onExit();
+    };
+    if (this.hasExited) {
+      leave();
+      return;
+    }
 
+    const forget = handle instanceof ChildProcess ? this.#register(handle) : () => after(WORKER_END_MS, recordMainProcesses);
+    const isWorker = !(handle instanceof ChildProcess) || handle.connected;
+    this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
       // The workers of a pool also exit with 0 in the middle of a task.
-      const isWorker = !(handle instanceof ChildProcess) || handle.connected;
-      void (this.hasExited ? end(true) : handle.prependOnceListener("exit", (code) => end(code === 0 && !isWorker)));
-    });
+      void ((code === 0 && !isWorker) || this.cutShort());
+      forget(code === 0);
+      leave();
+      resolve();
+    }));
   }
 
   isEndedBy(signal: string | number): boolean {
@@ -72,7 +78,7 @@ export class Child {
   /** Called when it is told to end, or has failed. It makes its locks wait. */
   cutShort(): void {
     this.#isCutShort = true;
-    if (this.owners.size > 0 && this.handle instanceof ChildProcess && !this.hasExited) {
+    if (this.handle instanceof ChildProcess && (this.owners.size > 0 || this.handle.connected) && !this.hasExited) {
       // This also finds the processes without its mark, which is impossible after its exit.
       this.#descendants.push(...findDescendants(this.handle.pid!));
     }
@@ -85,17 +91,30 @@ export class Child {
     return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
   }
 
+  /** Returns the function to call at its exit. */
+  #register({ pid, connected }: ChildProcess): (isSuccess: boolean) => void {
+    mainProcesses.add(pid!);
+    void (connected && forks.set(pid!, () => this.#findLeftovers(pid!)));
+    return (isSuccess) => {
+      mainProcesses.delete(pid!);
+      void (isSuccess || !connected ? forks.delete(pid!) : after(WORKER_END_MS, () => forks.delete(pid!)));
+    };
+  }
+
+  #findLeftovers(pid: number): Process[] {
+    return [...this.#descendants, ...findOrphans(pid, this.mark)];
+  }
+
   async #endDescendants(): Promise<void> {
     const [{ handle }, owners, exitedAt] = [this, [...this.owners], now()];
     if (!(handle instanceof ChildProcess)) {
-      await endWorkerCommands(Math.min(...owners.map((jobs) => jobs.since)), THREAD_END_MS);
+      await endWorkerCommands(Math.min(...owners.map((jobs) => jobs.since)), WORKER_END_MS);
       return;
     }
 
     // After any other end than a kill through its object, they can be cleaning up already.
     const isDue = ({ lease, context }: Jobs) => lease.cause !== undefined || now() - exitedAt >= context.stopTimeoutMs;
     await endDescendants(
-      () => [...this.#descendants, ...findOrphans(handle.pid!, this.mark)],
-      () => this.#signal ?? (handle.killed || owners.some(isDue) ? "SIGTERM" : undefined));
+      () => this.#findLeftovers(handle.pid!), () => this.#signal ?? (handle.killed || owners.some(isDue) ? "SIGTERM" : undefined));
   }
 }

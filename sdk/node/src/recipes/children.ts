@@ -8,29 +8,27 @@ import { Child } from "./child.js";
 import { createMark } from "./descendants.js";
 import { findFlow } from "./flow.js";
 import type { Jobs } from "./jobs.js";
-import { mainProcesses, recordMainProcesses } from "./worker-commands.js";
+import { recordMainProcesses } from "./worker-commands.js";
 
 /** Node's `spawn`, and all functions that use it, call this method with their options. */
 interface Spawner {
-  spawn(this: ChildProcess, options: { envPairs?: string[] }): unknown;
+  spawn(this: ChildProcess, options: { envPairs?: string[]; stdio?: unknown }): unknown;
 }
 
 const known = new WeakMap<ChildProcess | Worker, Child>();
 const running = new Set<Child>();
-let starts: number | undefined;
+let starts = 0;
 let locks = 0;
 
 /** The signals of locks. */
 export const signalOwners = new WeakMap<AbortSignal, Jobs>();
 
+// Programs create their pools before their first lock.
+recordMainProcesses();
+wrapMethods();
+
 /** Called when a lock is acquired. Returns the number that the next child gets. */
 export function addLock(): number {
-  if (starts === undefined) {
-    starts = 0;
-    recordMainProcesses();
-    wrapMethods();
-  }
-
   locks++;
   return starts;
 }
@@ -44,28 +42,27 @@ export function findChildren(first: number): Child[] {
   return [...running].filter((child) => child.number >= first && !child.hasExited);
 }
 
-/** One that has started before the first lock is observed from now on. */
+/** One that has started before the import of this package is observed from now on. */
 export function observe(handle: ChildProcess | Worker): Child {
   return known.get(handle) ?? follow(new Child(handle, -1));
 }
 
 function follow(child: Child): Child {
-  const pid = (child.handle instanceof ChildProcess && child.handle.pid) || 0;
   known.set(child.handle, child);
   running.add(child);
-  mainProcesses.add(pid);
-  child.followExit(() => running.delete(child) && mainProcesses.delete(pid));
+  child.followExit(() => running.delete(child));
   return child;
 }
 
-/** The prototypes also reach the pools that are older than the first lock. */
+/** The prototypes also reach the pools that are older than the import. */
 function wrapMethods(): void {
   const prototype = ChildProcess.prototype as ChildProcess & Spawner;
   const [{ spawn, kill }, { terminate }] = [prototype, Worker.prototype];
   prototype.spawn = function (options) {
     // Libraries pass their own options on, such as the `cancelSignal` of execa.
     const signals = Object.values(options ?? {}).filter((value) => value instanceof AbortSignal);
-    const child = new Child(this, starts!++, signals, locks > 0 && options?.envPairs ? createMark() : undefined);
+    const mayWork = locks > 0 || (Array.isArray(options?.stdio) && options.stdio.includes("ipc"));
+    const child = new Child(this, starts++, signals, mayWork && options?.envPairs ? createMark() : undefined);
     [...findFlow().map((lock) => lock.jobs), ...signals.flatMap(findSources).map((signal) => signalOwners.get(signal))]
       .forEach((jobs) => jobs?.own(child));
     try {
@@ -83,7 +80,7 @@ function wrapMethods(): void {
     return terminate.call(this);
   };
   subscribe("worker_threads", (message) => {
-    const child = new Child((message as { worker: Worker }).worker, starts!++);
+    const child = new Child((message as { worker: Worker }).worker, starts++);
     findFlow().forEach((lock) => lock.jobs.own(child));
     follow(child);
   });

@@ -7,6 +7,9 @@ export const CHECK_MS = 20;
 
 const MARK = "COORDINATION_MARK_";
 
+/** The last signal of each process that a lock waits for. A second SIGTERM could interrupt its cleanup. */
+const sent = new Map<number, NodeJS.Signals>();
+
 /** Returns a variable for the environment of a new process, which its descendants inherit. */
 export function createMark(): string | undefined {
   return process.platform === "linux" ? `${MARK}${randomBytes(8).toString("hex")}=1` : undefined;
@@ -40,15 +43,20 @@ export async function endDescendants(find: () => Process[], getSignal: () => Nod
   for (let misses = 0; misses < 2; misses++) {
     await (misses > 0 ? sleep(CHECK_MS) : undefined);
     const left = find().filter(isRunning).flatMap(withDescendants);
-    for (let sent; left.some(isRunning); misses = -1) {
+    for (; left.some(isRunning); misses = -1) {
       const signal = getSignal();
-      if (signal && signal !== sent) {
-        sent = signal;
-        new Set(left.filter(isRunning).flatMap(withDescendants).map(({ pid }) => pid)).forEach((pid) => sendSignal(pid, signal));
+      const due = left.filter((one) => signal && ![signal, "SIGKILL"].includes(sent.get(one.pid) ?? "") && isRunning(one));
+      const all = new Map(due.flatMap(withDescendants).map((one) => [one.pid, one]));
+      for (const one of all.values()) {
+        sent.set(one.pid, signal!);
+        sendSignal(one.pid, signal!);
+        left.push(one);
       }
 
       await sleep(CHECK_MS);
     }
+
+    left.forEach(({ pid }) => sent.delete(pid));
   }
 }
 

@@ -35,6 +35,7 @@ export class Jobs {
   /** The children that are jobs. */
   readonly #kept = new Set<Child>();
   #isClosed = false;
+  #hasWarned = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
   constructor(readonly context: Context, readonly key: string, readonly lease: Lease, readonly isStop: (error: unknown) => boolean) {}
@@ -115,7 +116,11 @@ export class Jobs {
 
   /** Called when a promise of the work has failed. That of a pool's task fails at a timeout, while its command still runs. */
   reportFailure(since: number): void {
-    const ended = this.#isClosed ? undefined : endWorkerCommands(since, this.context.stopTimeoutMs);
+    const warn = (pid: number) => {
+      void (this.#hasWarned || this.context.warn(`${this.key} ends the process ${pid}, and any others that workers have left behind`));
+      this.#hasWarned = true;
+    };
+    const ended = this.#isClosed ? undefined : endWorkerCommands(since, this.context.stopTimeoutMs, warn);
     if (ended) {
       this.#add("the processes of workers", ended);
     }

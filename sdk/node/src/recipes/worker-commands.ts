@@ -5,17 +5,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread } from "node:worker_threads";
 import { now } from "../time.js";
 import { CHECK_MS, endDescendants, hasNewMark } from "./descendants.js";
-import { findChildProcesses, findStartedBy, isRunning, type Process, readEnvironment, readSession } from "./processes.js";
+import { findChildProcesses, findStartedBy, identify, isRunning, type Process, readEnvironment, readSession } from "./processes.js";
 
 /** The unit of start times. The uptime has the same precision. */
 const TICK_MS = 10;
 
-/** The processes of the main thread. */
+/** The processes of the main thread, and those that it has inherited from workers of no lock. */
 export const mainProcesses = new Set<number>();
 
-const endings = new Map<number, Promise<void>>();
+/** The forks that run or have just failed, each with the search for what it has left behind. */
+export const forks = new Map<number, () => Process[]>();
 
-/** Called once, when the client begins to observe the main thread's processes. */
 export function recordMainProcesses(): void {
   findStartedBy(process.pid, process.pid).forEach(({ pid }) => mainProcesses.add(pid));
 }
@@ -23,33 +23,37 @@ export function recordMainProcesses(): void {
 /**
  * Ends the processes that workers have started since a time, and have left behind. A worker that still runs can be about to end, so this
  * also waits a while for its processes. Returns nothing if there are none.
+ * @param onEnd Called before a process gets its signal.
  */
-export function endWorkerCommands(since: number, patienceMs: number): Promise<unknown> | undefined {
+export function endWorkerCommands(since: number, patienceMs: number, onEnd?: (pid: number) => void): Promise<unknown> | undefined {
   const [children, deadline] = [isMainThread ? findChildProcesses(process.pid) : [], now() + patienceMs];
-  const findCommands = (all: Process[], parent: number) => all.filter(({ pid, startTime }) =>
-    (Number(startTime) + 2) * TICK_MS >= uptime() * 1000 - (now() - since) && readSession(pid) === readSession(parent));
-
-  // Linux gives the processes of an ended thread to the main thread. The first process of a container also gets other orphans.
-  const ofThreads = findCommands(children.filter(({ pid }) => !mainProcesses.has(pid) && !hasNewMark(pid)), process.pid)
-    .map((one) => end(one, deadline, () => findStartedBy(process.pid, process.pid).some(({ pid }) => pid === one.pid)));
-  const ofForks = children.filter(({ pid }) => readEnvironment(pid).some((one) => one.startsWith("NODE_CHANNEL_FD=")))
-    .flatMap((fork) => findCommands(findChildProcesses(fork.pid), fork.pid).map((one) => end(one, deadline, () => !isRunning(fork))));
-  return ofThreads.length + ofForks.length > 0 ? Promise.all([...ofThreads, ...ofForks]) : undefined;
-}
-
-async function end(command: Process, deadline: number, hasWorkerEnded: () => boolean): Promise<void> {
-  while (!hasWorkerEnded()) {
-    if (!isRunning(command) || now() >= deadline) {
-      return;
+  const end = async (command: Process, hasWorkerEnded: () => boolean) => {
+    while (!hasWorkerEnded() && isRunning(command) && now() < deadline) {
+      await sleep(CHECK_MS);
     }
 
-    await sleep(CHECK_MS);
+    if (hasWorkerEnded() && isRunning(command)) {
+      onEnd?.(command.pid);
+      await endDescendants(() => [command], () => "SIGTERM");
+    }
+  };
+
+  // Linux gives the processes of an ended thread to the main thread. The first process of a container also gets other orphans.
+  const ends = children.filter((one) => !mainProcesses.has(one.pid) && isCommand(one, process.pid, since) && !hasNewMark(one.pid))
+    .map((one) => end(one, () => findStartedBy(process.pid, process.pid).some(({ pid }) => pid === one.pid)));
+
+  // Forks that are older than the import of this package are not observed.
+  const running = children.map(({ pid }) => pid).filter((pid) => readEnvironment(pid).some((one) => one.startsWith("NODE_CHANNEL_FD=")));
+  for (const fork of [...new Set([...running, ...forks.keys()])].map(identify)) {
+    const found = [...findChildProcesses(fork.pid), ...((!isRunning(fork) && forks.get(fork.pid)?.()) || [])];
+    ends.push(...found.filter((one) => isCommand(one, fork.pid, since)).map((one) => end(one, () => !isRunning(fork))));
   }
 
-  const { pid } = command;
-  if (!endings.has(pid)) {
-    endings.set(pid, endDescendants(() => [command], () => "SIGTERM").finally(() => endings.delete(pid)));
-  }
+  return ends.length > 0 ? Promise.all(ends) : undefined;
+}
 
-  await endings.get(pid);
+/** A detached process has its own session. */
+function isCommand({ pid, startTime }: Process, worker: number, since: number): boolean {
+  return (Number(startTime) + 2) * TICK_MS >= uptime() * 1000 - (now() - since)
+    && [worker, readSession(process.pid)].includes(readSession(pid));
 }

@@ -193,7 +193,7 @@ await runCase({
     // The kill of a group has reached the descendants, so their cleanup gets no signal.
     const patient = new Client({ endpoints, stopTimeoutMs: 600_000 });
     let group;
-    const cleanup = `(cleanup() { ${script()}; }; trap cleanup TERM; sleep 600 & echo; wait); true`;
+    const cleanup = `(cleanup() { ${script()}; }; trap cleanup TERM; (echo; exec sleep 600) & wait); true`;
     const stopping = patient.withLock(name, () => ended((group = spawn(cleanup, { shell: true, detached: true }))));
     while (!group) {
       await other.holder(name);
@@ -232,7 +232,7 @@ await runCase({
     await assertHeldUntil(call, () => connection.end());
 
     // At a timeout, a pool first rejects its task, and then lets its worker exit. Each worker's command gets the signal.
-    const own = new Client({ endpoints, stopTimeoutMs: 600_000 });
+    const own = new Client({ endpoints, stopTimeoutMs: 600_000, onWarning: () => {} });
     const exiting = `(require("node:worker_threads").parentPort ?? process).on("message", (command) =>
       command ? require("node:child_process").exec(command) : process.exit())`;
     const fork = () => {
@@ -267,6 +267,29 @@ await runCase({
     child.send("");
     await assertHeldUntil(waited, () => left.end());
     await own.close();
+  },
+
+  /** A fork is older than the lock. Its task fails when it has already ended. */
+  async forks() {
+    const program = `process.on("message", require("node:child_process").exec)`;
+    for (const kill of [(fork) => fork.kill(), (fork) => process.kill(fork.pid, "SIGKILL")]) {
+      const fork = spawn(process.execPath, ["-e", program], { stdio: [0, 1, 2, "ipc"] });
+      const call = client.withLock(name, async () => {
+        fork.send(script('trap "" TERM;'));
+        await once(fork, "exit");
+        throw new Error("the worker has ended");
+      });
+      const connection = await connected();
+      kill(fork);
+      await assertHeldUntil(call, () => connection.end());
+    }
+
+    ok(warnings.some((warning) => warning.endsWith("workers have left behind")));
+
+    // execa reports a cancellation with its own error.
+    const stop = new AbortController();
+    await client.runAsLeader(name, ({ signal }) => (stop.abort(), Promise.reject(new Error("execa", { cause: signal.reason }))), stop);
+    ok(!warnings.some((warning) => warning.includes("execa")));
   },
 
   /** The lock neither waits for these processes, nor signals them. */
