@@ -55,9 +55,11 @@ export function findSources(signal: AbortSignal): AbortSignal[] {
   return [signal, ...references.flatMap((one) => (one as Partial<WeakRef<AbortSignal>>).deref?.() ?? [])];
 }
 
-export function isCausedBy(signal: AbortSignal | undefined, error: unknown): boolean {
+/** Libraries wrap the reason in their own errors. */
+export function isCausedBy(signal: AbortSignal | undefined, error: unknown, depth = 0): boolean {
   const { name, cause } = (error ?? {}) as Partial<Error>;
-  return signal?.aborted === true && (error === signal.reason || cause === signal.reason || name === "AbortError");
+  return signal?.aborted === true
+    && (error === signal.reason || (depth === 0 && name === "AbortError") || (depth < 4 && isCausedBy(signal, cause, depth + 1)));
 }
 
 export const timedOut = new Error("the time is up");

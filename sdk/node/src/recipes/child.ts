@@ -3,8 +3,8 @@ import type { Worker } from "node:worker_threads";
 import { after, now } from "../time.js";
 import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
 import type { Jobs } from "./jobs.js";
-import type { Process } from "./processes.js";
-import { endWorkerCommands, forks, mainProcesses, recordMainProcesses } from "./worker-commands.js";
+import { identify, isRunning, type Process } from "./processes.js";
+import { endingThreads, endWorkerCommands, forks, mainProcesses, recordMainProcesses } from "./worker-commands.js";
 
 /** Other signals, such as SIGHUP, need not end a process. */
 const END_SIGNALS = /^(SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
@@ -41,6 +41,12 @@ export class Child {
     return handle instanceof ChildProcess ? !handle.pid || (handle.exitCode ?? handle.signalCode) !== null : handle.threadId === -1;
   }
 
+  /** Whether it is a process that the program waits for. Helpers and the workers of pools can be idle. */
+  get isCommand(): boolean {
+    const native = Reflect.get(this.handle, "_handle") as { hasRef?(): boolean } | undefined;
+    return this.handle instanceof ChildProcess && !this.handle.connected && native?.hasRef?.() !== false;
+  }
+
   /** Called once, after its start. Its locks know of its exit before the program does. */
   followExit(onExit: () => void): void {
     const { handle } = this;
@@ -53,7 +59,7 @@ export class Child {
       return;
     }
 
-    const forget = handle instanceof ChildProcess ? this.#register(handle) : () => after(WORKER_END_MS, recordMainProcesses);
+    const forget = handle instanceof ChildProcess ? this.#register(handle) : () => this.#forgetThread();
     const isWorker = !(handle instanceof ChildProcess) || handle.connected;
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
       // The workers of a pool also exit with 0 in the middle of a task.
@@ -69,9 +75,17 @@ export class Child {
   }
 
   beforeKill(signal: string | number): void {
-    if (this.isEndedBy(signal)) {
-      this.#signal = /^(SIGKILL|9)$/i.test(`${signal}`) ? "SIGKILL" : (this.#signal ?? "SIGTERM");
-      void (this.hasExited || this.cutShort());
+    const { handle } = this;
+    if (/^(SIGKILL|9)$/i.test(`${signal}`)) {
+      this.#signal = "SIGKILL";
+    } else if (signal !== 0 && handle instanceof ChildProcess && !this.hasExited && isRunning(identify(handle.pid!))) {
+      // If it has just died, as when a service manager stops the whole group, its descendants have their signal.
+      this.#signal ??= "SIGTERM";
+    }
+
+    if (!this.hasExited && this.isEndedBy(signal)) {
+      void (handle instanceof ChildProcess || endingThreads.add(handle));
+      this.cutShort();
     }
   }
 
@@ -101,6 +115,11 @@ export class Child {
     };
   }
 
+  #forgetThread(): void {
+    endingThreads.delete(this.handle);
+    after(WORKER_END_MS, recordMainProcesses);
+  }
+
   #findLeftovers(pid: number): Process[] {
     return [...this.#descendants, ...findOrphans(pid, this.mark)];
   }
@@ -108,13 +127,13 @@ export class Child {
   async #endDescendants(): Promise<void> {
     const [{ handle }, owners, exitedAt] = [this, [...this.owners], now()];
     if (!(handle instanceof ChildProcess)) {
-      await endWorkerCommands(Math.min(...owners.map((jobs) => jobs.since)), WORKER_END_MS);
+      await Promise.all(owners.map((jobs) => endWorkerCommands(jobs.since, WORKER_END_MS, (pid) => jobs.warnOfWorker(pid))));
       return;
     }
 
     // After any other end than a kill through its object, they can be cleaning up already.
     const isDue = ({ lease, context }: Jobs) => lease.cause !== undefined || now() - exitedAt >= context.stopTimeoutMs;
     await endDescendants(
-      () => this.#findLeftovers(handle.pid!), () => this.#signal ?? (handle.killed || owners.some(isDue) ? "SIGTERM" : undefined));
+      () => this.#findLeftovers(handle.pid!), () => this.#signal ?? (owners.some(isDue) ? "SIGTERM" : undefined));
   }
 }

@@ -1,7 +1,9 @@
 // Killing a process does not reach its descendants, such as the command of a shell.
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findChildProcesses, findProcessIds, identify, isRunning, type Process, readEnvironment, readSession, sendSignal } from "./processes.js";
+import {
+  findChildProcesses, findProcessIds, identify, isRunning, type Process, readEnvironment, readSession, sendSignal,
+} from "./processes.js";
 
 export const CHECK_MS = 20;
 

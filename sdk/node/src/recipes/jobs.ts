@@ -98,6 +98,7 @@ export class Jobs {
     if (!this.#kept.has(child) && this.#children.delete(child)) {
       child.owners.delete(this);
       this.#updateCrashProof();
+      this.#changed.notify();
     }
   }
 
@@ -116,14 +117,28 @@ export class Jobs {
 
   /** Called when a promise of the work has failed. That of a pool's task fails at a timeout, while its command still runs. */
   reportFailure(since: number): void {
-    const warn = (pid: number) => {
-      void (this.#hasWarned || this.context.warn(`${this.key} ends the process ${pid}, and any others that workers have left behind`));
-      this.#hasWarned = true;
-    };
-    const ended = this.#isClosed ? undefined : endWorkerCommands(since, this.context.stopTimeoutMs, warn);
+    const ended = !this.#isClosed && endWorkerCommands(since, this.context.stopTimeoutMs, (pid) => this.warnOfWorker(pid));
     if (ended) {
       this.#add("the processes of workers", ended);
     }
+  }
+
+  /** Called when the holder's function has failed. It can have stopped its commands in a way that the client does not see. */
+  abandon(): void {
+    this.reportFailure(this.since);
+    const findLeft = () => [...this.#children].filter((child) => child.isCommand && !this.#kept.has(child));
+    const wait = async () => {
+      await this.context.retaining(this.#changed.until(() => findLeft().length === 0, undefined, this.context.stopTimeoutMs));
+      findLeft().forEach(({ name }) => this.context.warn(`${name} continues without ${this.key}; pass it to track`));
+    };
+    if (findLeft().length > 0) {
+      this.#add("its untracked processes", wait());
+    }
+  }
+
+  warnOfWorker(pid: number): void {
+    void (this.#hasWarned || this.context.warn(`${this.key} ends the process ${pid}, and any others that workers have left behind`));
+    this.#hasWarned = true;
   }
 
   /** Waits without a time limit, and warns after the stop timeout. */

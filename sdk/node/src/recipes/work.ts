@@ -112,7 +112,7 @@ async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
     await lock.jobs.untilEnded();
     return result;
   } catch (error) {
-    lock.jobs.reportFailure(lock.jobs.since);
+    lock.jobs.abandon();
 
     // Work that was signalled usually ends with an error, which is no failure.
     if (!lock.isLost) {

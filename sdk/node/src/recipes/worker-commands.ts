@@ -16,6 +16,9 @@ export const mainProcesses = new Set<number>();
 /** The forks that run or have just failed, each with the search for what it has left behind. */
 export const forks = new Map<number, () => Process[]>();
 
+/** The threads that are terminated. One that runs a synchronous command ends only after it. */
+export const endingThreads = new Set<unknown>();
+
 export function recordMainProcesses(): void {
   findStartedBy(process.pid, process.pid).forEach(({ pid }) => mainProcesses.add(pid));
 }
@@ -25,15 +28,15 @@ export function recordMainProcesses(): void {
  * also waits a while for its processes. Returns nothing if there are none.
  * @param onEnd Called before a process gets its signal.
  */
-export function endWorkerCommands(since: number, patienceMs: number, onEnd?: (pid: number) => void): Promise<unknown> | undefined {
+export function endWorkerCommands(since: number, patienceMs: number, onEnd: (pid: number) => void): Promise<unknown> | undefined {
   const [children, deadline] = [isMainThread ? findChildProcesses(process.pid) : [], now() + patienceMs];
   const end = async (command: Process, hasWorkerEnded: () => boolean) => {
-    while (!hasWorkerEnded() && isRunning(command) && now() < deadline) {
+    while (!hasWorkerEnded() && isRunning(command) && (now() < deadline || endingThreads.size > 0)) {
       await sleep(CHECK_MS);
     }
 
     if (hasWorkerEnded() && isRunning(command)) {
-      onEnd?.(command.pid);
+      onEnd(command.pid);
       await endDescendants(() => [command], () => "SIGTERM");
     }
   };

@@ -292,6 +292,33 @@ await runCase({
     ok(!warnings.some((warning) => warning.includes("execa")));
   },
 
+  /** The function fails before its command has ended. */
+  async abandoned() {
+    const fail = (holder, start, stop) => holder.withLock(name, async () => {
+      const [job, connection] = [start(), await connected()];
+      stop(job);
+      server.emit("failed", connection);
+      throw new Error("timeout");
+    });
+    const patient = new Client({ endpoints, stopTimeoutMs: 600_000 });
+    const blocked = new Worker(`require("node:worker_threads").parentPort.on("message", require("node:child_process").execSync)`, {
+      eval: true,
+    });
+    const terminated = once(server, "failed").then(() => blocked.terminate());
+    for (const [holder, start, stop] of [
+      [client, () => blocked.postMessage(script()), () => {}],
+      [patient, () => spawn(script('trap "" TERM;'), { shell: true, detached: true }), ({ pid }) => process.kill(-pid)],
+    ]) {
+      const [call, [connection]] = [fail(holder, start, stop).catch(() => {}), await once(server, "failed")];
+      await assertHeldUntil(call, () => connection.end());
+    }
+
+    // A command that nothing has stopped continues.
+    const [[left]] = await Promise.all([once(server, "failed"), rejects(fail(client, () => exec(script()), () => {}), /timeout/)]);
+    ok(warnings.at(-1).endsWith("pass it to track"));
+    await Promise.all([patient.close(), terminated, once(left.end(), "close")]);
+  },
+
   /** The lock neither waits for these processes, nor signals them. */
   async spared() {
     const [connections, stop] = [[], new AbortController()];
