@@ -84,7 +84,7 @@ export class Child {
     }
 
     if (!this.hasExited && this.isEndedBy(signal)) {
-      void (handle instanceof ChildProcess || endingThreads.add(handle));
+      void (handle instanceof ChildProcess || endingThreads.set(handle, now()));
       this.cutShort();
     }
   }
@@ -127,7 +127,8 @@ export class Child {
   async #endDescendants(): Promise<void> {
     const [{ handle }, owners, exitedAt] = [this, [...this.owners], now()];
     if (!(handle instanceof ChildProcess)) {
-      await Promise.all(owners.map((jobs) => endWorkerCommands(jobs.since, WORKER_END_MS, (pid) => jobs.warnOfWorker(pid))));
+      await Promise.all(owners.map((jobs) =>
+        endWorkerCommands(jobs.since, WORKER_END_MS, (pid, isLeft) => isLeft && jobs.warnOfWorker(pid, true))));
       return;
     }
 

@@ -106,7 +106,7 @@ export class Jobs {
   keep(child: Child): void {
     if (!this.#kept.has(child)) {
       this.#kept.add(child);
-      this.#add(child.name, child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child)));
+      this.#add(`${child.name} or its descendants`, child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child)));
     }
   }
 
@@ -117,7 +117,7 @@ export class Jobs {
 
   /** Called when a promise of the work has failed. That of a pool's task fails at a timeout, while its command still runs. */
   reportFailure(since: number): void {
-    const ended = !this.#isClosed && endWorkerCommands(since, this.context.stopTimeoutMs, (pid) => this.warnOfWorker(pid));
+    const ended = !this.#isClosed && endWorkerCommands(since, this.context.stopTimeoutMs, this.warnOfWorker.bind(this));
     if (ended) {
       this.#add("the processes of workers", ended);
     }
@@ -136,8 +136,11 @@ export class Jobs {
     }
   }
 
-  warnOfWorker(pid: number): void {
-    void (this.#hasWarned || this.context.warn(`${this.key} ends the process ${pid}, and any others that workers have left behind`));
+  warnOfWorker(pid: number, isLeftBehind: boolean): void {
+    const text = isLeftBehind
+      ? `${this.key} ends the process ${pid}, and any others that workers have left behind`
+      : `a worker's process ${pid} continues without ${this.key}; if it is part of the work, pass the pool's task to track`;
+    void (this.#hasWarned || this.context.warn(text));
     this.#hasWarned = true;
   }
 

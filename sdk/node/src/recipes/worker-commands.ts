@@ -16,8 +16,8 @@ export const mainProcesses = new Set<number>();
 /** The forks that run or have just failed, each with the search for what it has left behind. */
 export const forks = new Map<number, () => Process[]>();
 
-/** The threads that are terminated. One that runs a synchronous command ends only after it. */
-export const endingThreads = new Set<unknown>();
+/** The threads that are terminated, and since when. One that runs a synchronous command ends only after it. */
+export const endingThreads = new Map<unknown, number>();
 
 export function recordMainProcesses(): void {
   findStartedBy(process.pid, process.pid).forEach(({ pid }) => mainProcesses.add(pid));
@@ -26,18 +26,21 @@ export function recordMainProcesses(): void {
 /**
  * Ends the processes that workers have started since a time, and have left behind. A worker that still runs can be about to end, so this
  * also waits a while for its processes. Returns nothing if there are none.
- * @param onEnd Called before a process gets its signal.
+ * @param report Called before a process gets its signal, or when the wait for it ends.
  */
-export function endWorkerCommands(since: number, patienceMs: number, onEnd: (pid: number) => void): Promise<unknown> | undefined {
+export function endWorkerCommands(
+  since: number, patienceMs: number, report: (pid: number, isLeftBehind: boolean) => void,
+): Promise<unknown> | undefined {
   const [children, deadline] = [isMainThread ? findChildProcesses(process.pid) : [], now() + patienceMs];
-  const end = async (command: Process, hasWorkerEnded: () => boolean) => {
-    while (!hasWorkerEnded() && isRunning(command) && (now() < deadline || endingThreads.size > 0)) {
+  const end = async (command: Process, isLeftBehind: () => boolean) => {
+    while (!isLeftBehind() && isRunning(command) && (now() < deadline || [...endingThreads.values()].some((time) => time >= since))) {
       await sleep(CHECK_MS);
     }
 
-    if (hasWorkerEnded() && isRunning(command)) {
-      onEnd(command.pid);
-      await endDescendants(() => [command], () => "SIGTERM");
+    if (isRunning(command)) {
+      const isEnded = isLeftBehind();
+      report(command.pid, isEnded);
+      await (isEnded ? endDescendants(() => [command], () => "SIGTERM") : undefined);
     }
   };
 

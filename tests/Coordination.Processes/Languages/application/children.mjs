@@ -317,6 +317,14 @@ await runCase({
     const [[left]] = await Promise.all([once(server, "failed"), rejects(fail(client, () => exec(script()), () => {}), /timeout/)]);
     ok(warnings.at(-1).endsWith("pass it to track"));
     await Promise.all([patient.close(), terminated, once(left.end(), "close")]);
+
+    // So does that of a worker.
+    const busy = new Worker(`require("node:worker_threads").parentPort.once("message", require("node:child_process").exec)`, {
+      eval: true,
+    });
+    const [[task]] = await Promise.all([once(server, "failed"), rejects(fail(client, () => busy.postMessage(script()), () => {}))]);
+    ok(warnings.at(-1).endsWith("pass the pool's task to track"));
+    await Promise.all([once(busy, "exit"), task.end()]);
   },
 
   /** The lock neither waits for these processes, nor signals them. */
