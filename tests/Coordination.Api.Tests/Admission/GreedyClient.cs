@@ -21,7 +21,7 @@ internal sealed class GreedyClient(Uri server, string token, Load load) : IAsync
     /// <summary>Returns the outcomes of the calls that are not waiting.</summary>
     public async Task<string[]> SendAsync()
     {
-        _calls = [.. Enumerable.Range(0, load.Count).Select(CallAsync)];
+        _calls = [.. Enumerable.Range(0, load.Count).Select(InsistAsync)];
         List<string> outcomes = [];
         await foreach (var call in Task.WhenEach(_calls))
         {
@@ -49,6 +49,20 @@ internal sealed class GreedyClient(Uri server, string token, Load load) : IAsync
 
         _http.Dispose();
         _ending.Dispose();
+    }
+
+    /// <summary>A burst can reach the limit for calls in progress before that for waiting calls, which only retries then reach.</summary>
+    private async Task<string> InsistAsync(int number)
+    {
+        while (true)
+        {
+            var outcome = await CallAsync(number);
+            if (load is not { Manner: Manner.Leaks, Expected: WorstRequests.NoWatches }
+                || !outcome.Contains(WorstRequests.TooMany, StringComparison.Ordinal))
+            {
+                return outcome;
+            }
+        }
     }
 
     private async Task<string> CallAsync(int number)
