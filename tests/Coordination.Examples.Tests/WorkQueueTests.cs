@@ -15,7 +15,7 @@ public sealed class WorkQueueTests
         // The lease of worker 1 can expire before any delivery to worker 2.
         string[] outputs = [Output(Noon, Sunset, Sunrise), Output(Noon, Sunrise, Sunset), Output(Sunrise, Noon, Sunset)];
 
-        Assert.All(await ExampleProgram.RunThroughRestart("WorkQueue", kind), printed => Assert.Contains(printed, outputs));
+        Assert.All(await ExampleProgram.RunThroughRestart("WorkQueue", kind), printed => Assert.True(outputs.Contains(printed), printed));
     }
 
     private static string Output(params string[] deliveries) => $"""
