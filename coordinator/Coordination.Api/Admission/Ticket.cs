@@ -97,7 +97,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
             return Task.CompletedTask;
         }
 
-        HoldUnparsed(length ?? 0);
+        HoldRequest(length >= ClientMemory.LargeBytesMin ? length.Value * BufferedCopies : 0);
 
         // The user is not known yet, and one client can have hundreds of connections.
         var headers = features?.Get<IHttpRequestFeature>()?.Headers;
@@ -106,9 +106,11 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
         return gate.WaitAsync(client, Priority, Aborted);
     }
 
-    /// <summary>Reserves the least that a request of a length will cost, so that it is refused before it has arrived.</summary>
+    /// <summary>Reserves the data of a request ahead of <see cref="HoldMessage"/>, which cannot wait.</summary>
     /// <exception cref="RefusedException">The memory is not available.</exception>
-    public void HoldUnparsed(long length) => HoldRequest(length < ClientMemory.LargeBytesMin ? 0 : length * BufferedCopies);
+    public ValueTask HoldLargeMessageAsync<T>(MessageParser<T> parser, in ReadOnlySequence<byte> message)
+        where T : IMessage<T> =>
+        Cost.OfMessage(parser, message, IsUnary) is (_, > 0 and var data) ? HoldOrWaitAsync(data) : ValueTask.CompletedTask;
 
     /// <summary>Reserves the memory of a request before it is parsed.</summary>
     /// <exception cref="Grpc.Core.RpcException">The memory is not available.</exception>

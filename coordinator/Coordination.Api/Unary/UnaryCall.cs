@@ -46,13 +46,19 @@ internal static class UnaryCall
             {
                 call.OnWorking();
                 await call.WaitForTurnAsync(gate, Math.Max(0, buffer.Length - PrefixBytes)).ConfigureAwait(false);
+                if (length >= ClientMemory.LargeBytesMin && buffer.Length - PrefixBytes == length)
+                {
+                    await call.HoldLargeMessageAsync(parser, buffer.Slice(PrefixBytes)).ConfigureAwait(false);
+                }
+
                 return Complete(body, parser, buffer, length, call, counters);
             }
 
             CheckEnd(buffer, length);
             if (length is >= ClientMemory.LargeBytesMin and < int.MaxValue)
             {
-                call.HoldUnparsed(length);
+                // This is the least that it will cost, so it is refused before it has arrived.
+                await call.HoldOrWaitAsync((long)length * CallMemory.BufferedCopies).ConfigureAwait(false);
                 call.OnWaiting();
             }
 

@@ -68,6 +68,22 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
         }
     }
 
+    /// <summary>Does the same as <see cref="HoldRequest"/>, but can wait for a garbage collection.</summary>
+    /// <exception cref="RefusedException">The memory is not available.</exception>
+    public async ValueTask HoldOrWaitAsync(long bytes)
+    {
+        var shortage = Resize(ref _request, MemoryUse.Message, bytes);
+        if (shortage == Shortage.Heap)
+        {
+            shortage = await memory.WaitForHeapAsync(Get(ref _request, MemoryUse.Message), bytes).ConfigureAwait(false);
+        }
+
+        if (shortage != Shortage.None)
+        {
+            throw memory.Refuse(MemoryUse.Message, shortage);
+        }
+    }
+
     /// <summary>Adds memory for a result, or returns false.</summary>
     public bool TryTake(long bytes) => AddResult(bytes) == Shortage.None;
 

@@ -47,6 +47,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     private long _sessionBytes;
     private long _dataBytes;
     private long _bufferedBytes;
+    private bool _isRequestWaiting;
 
     /// <summary>The data that calls hold while they wait for more.</summary>
     private long _waitingBytes;
@@ -210,6 +211,34 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
         {
             Report(Shortage.Heap);
             await Task.Delay(StallCheckInterval, time).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Repeats the reservation of a large request for which the heap had no room. That can be garbage until the next collection is due.
+    /// Only one request waits, so a burst is refused quickly, but not completely.
+    /// </summary>
+    public async ValueTask<Shortage> WaitForHeapAsync(Reservation request, long bytes)
+    {
+        var shortage = Shortage.Heap;
+        if (Interlocked.Exchange(ref _isRequestWaiting, true))
+        {
+            return shortage;
+        }
+
+        try
+        {
+            for (var i = 0; i < HeapDelaysMax && shortage == Shortage.Heap; i++)
+            {
+                await Task.Delay(StallCheckInterval, time).ConfigureAwait(false);
+                shortage = request.Resize(bytes);
+            }
+
+            return shortage;
+        }
+        finally
+        {
+            Volatile.Write(ref _isRequestWaiting, false);
         }
     }
 

@@ -41,6 +41,23 @@ public sealed class ClientMemoryTests
     }
 
     [Fact]
+    public async Task One_large_request_waits_for_room_in_the_heap_and_the_others_are_refused()
+    {
+        var hasRoom = false;
+        var memory = new ClientMemory(static _ => 100 * Megabyte, Timeout, _time, NullLogger.Instance) { HasRoom = (_, _) => hasRoom };
+        using Call first = new(memory), second = new(memory);
+
+        var waiting = first.HoldOrWaitAsync(40 * Megabyte).AsTask();
+        await Assert.ThrowsAsync<RefusedException>(() => second.HoldOrWaitAsync(40 * Megabyte).AsTask());
+        Assert.False(waiting.IsCompleted);
+        hasRoom = true;
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await waiting;
+
+        Assert.Equal(40 * Megabyte, memory.UsedBytes);
+    }
+
+    [Fact]
     public async Task The_watch_of_a_large_document_holds_its_size_until_it_ends()
     {
         const int DocumentBytes = 200_000;
