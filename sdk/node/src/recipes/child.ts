@@ -4,13 +4,10 @@ import { after, now } from "../time.js";
 import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
 import type { Jobs } from "./jobs.js";
 import { identify, isRunning, type Process } from "./processes.js";
-import { endingThreads, endWorkerCommands, forks, mainProcesses, recordMainProcesses } from "./worker-commands.js";
+import { endThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
 
 /** Other signals, such as SIGHUP, need not end a process. */
 const END_SIGNALS = /^(SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
-
-/** The end of a worker, its event `exit` and the failure of its task are at most this far apart. */
-const WORKER_END_MS = 200;
 
 /** A process or worker thread. If it is cut short, it keeps its locks until it has ended, and all the processes that it has started. */
 export class Child {
@@ -59,12 +56,13 @@ export class Child {
       return;
     }
 
-    const forget = handle instanceof ChildProcess ? this.#register(handle) : () => this.#forgetThread();
-    const isWorker = !(handle instanceof ChildProcess) || handle.connected;
+    const isProcess = handle instanceof ChildProcess;
+    const isWorker = !isProcess || handle.connected;
+    void (isProcess && mainProcesses.add(handle.pid!));
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
       // The workers of a pool also exit with 0 in the middle of a task.
       void ((code === 0 && !isWorker) || this.cutShort());
-      forget(code === 0);
+      void (isProcess ? mainProcesses.delete(handle.pid!) : after(THREAD_END_MS, recordMainProcesses));
       leave();
       resolve();
     }));
@@ -84,7 +82,6 @@ export class Child {
     }
 
     if (!this.hasExited && this.isEndedBy(signal)) {
-      void (handle instanceof ChildProcess || endingThreads.set(handle, now()));
       this.cutShort();
     }
   }
@@ -92,7 +89,7 @@ export class Child {
   /** Called when it is told to end, or has failed. It makes its locks wait. */
   cutShort(): void {
     this.#isCutShort = true;
-    if (this.handle instanceof ChildProcess && (this.owners.size > 0 || this.handle.connected) && !this.hasExited) {
+    if (this.handle instanceof ChildProcess && this.owners.size > 0 && !this.hasExited) {
       // This also finds the processes without its mark, which is impossible after its exit.
       this.#descendants.push(...findDescendants(this.handle.pid!));
     }
@@ -105,21 +102,6 @@ export class Child {
     return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
   }
 
-  /** Returns the function to call at its exit. */
-  #register({ pid, connected }: ChildProcess): (isSuccess: boolean) => void {
-    mainProcesses.add(pid!);
-    void (connected && forks.set(pid!, () => this.#findLeftovers(pid!)));
-    return (isSuccess) => {
-      mainProcesses.delete(pid!);
-      void (isSuccess || !connected ? forks.delete(pid!) : after(WORKER_END_MS, () => forks.delete(pid!)));
-    };
-  }
-
-  #forgetThread(): void {
-    endingThreads.delete(this.handle);
-    after(WORKER_END_MS, recordMainProcesses);
-  }
-
   #findLeftovers(pid: number): Process[] {
     return [...this.#descendants, ...findOrphans(pid, this.mark)];
   }
@@ -127,8 +109,7 @@ export class Child {
   async #endDescendants(): Promise<void> {
     const [{ handle }, owners, exitedAt] = [this, [...this.owners], now()];
     if (!(handle instanceof ChildProcess)) {
-      await Promise.all(owners.map((jobs) =>
-        endWorkerCommands(jobs.since, WORKER_END_MS, (pid, isLeft) => isLeft && jobs.warnOfWorker(pid, true))));
+      await Promise.all(owners.map((jobs) => endThreadCommands(jobs.since)));
       return;
     }
 

@@ -8,7 +8,7 @@ import { Child } from "./child.js";
 import { createMark } from "./descendants.js";
 import { findFlow } from "./flow.js";
 import type { Jobs } from "./jobs.js";
-import { recordMainProcesses } from "./worker-commands.js";
+import { recordMainProcesses } from "./thread-commands.js";
 
 /** Node's `spawn`, and all functions that use it, call this method with their options. */
 interface Spawner {

@@ -8,7 +8,7 @@ import { Condition } from "../signals.js";
 import { after, now } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
-import { endWorkerCommands } from "./worker-commands.js";
+import { Environment } from "./environment.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -34,8 +34,8 @@ export class Jobs {
   readonly #children = new Set<Child>();
   /** The children that are jobs. */
   readonly #kept = new Set<Child>();
+  #environment: Environment | undefined;
   #isClosed = false;
-  #hasWarned = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
   constructor(readonly context: Context, readonly key: string, readonly lease: Lease, readonly isStop: (error: unknown) => boolean) {}
@@ -44,9 +44,20 @@ export class Jobs {
     return this.#running.size === 0;
   }
 
-  /** Whether a process or worker thread runs that has started while the lock was held, and is no job. */
+  /** Whether a process or worker thread runs that is no job, but has the lock's `env`, or has started while the lock was held. */
   get hasUntrackedChildren(): boolean {
-    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child));
+    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child)) || Boolean(this.#environment?.findProcesses().length);
+  }
+
+  /** From the first call on, a process that survives a crash can start at any time. */
+  createVariables(): Record<string, string | undefined> {
+    if (this.#isClosed) {
+      throw new CoordinationError(`${this.key} is already released; read env before your function ends`);
+    }
+
+    this.#environment ??= new Environment();
+    this.#updateCrashProof();
+    return this.#environment.variables;
   }
 
   track(start: Job | (() => Job)): Job {
@@ -61,13 +72,13 @@ export class Jobs {
       throw error;
     }
 
-    const [since, job] = [now(), typeof start === "function" ? start() : start];
+    const job = typeof start === "function" ? start() : start;
     if (job instanceof ChildProcess || job instanceof Worker) {
       this.own(observe(job));
       this.keep(observe(job));
 
       // The processes of execa are also promises.
-      const outcome = "then" in job ? this.#trackPromise(job as PromiseLike<unknown>, since) : undefined;
+      const outcome = "then" in job ? this.#trackPromise(job as PromiseLike<unknown>) : undefined;
       for (const name of outcome ? (["then", "catch", "finally"] as const) : []) {
         Reflect.defineProperty(job, name, { value: outcome![name].bind(outcome), configurable: true, writable: true });
       }
@@ -81,7 +92,7 @@ export class Jobs {
 
     // The promises of `exec` and `execFile` reject at a timeout or an abort, while their process still works.
     const child = "child" in job && job.child instanceof ChildProcess ? { child: this.track(job.child) } : {};
-    return Object.assign(this.#trackPromise(job, since), child);
+    return Object.assign(this.#trackPromise(job), child);
   }
 
   /** Records that a child belongs to the lock. It would survive a crash, so the lease must then expire. */
@@ -115,17 +126,15 @@ export class Jobs {
     this.#kept.forEach((child) => child.cutShort());
   }
 
-  /** Called when a promise of the work has failed. That of a pool's task fails at a timeout, while its command still runs. */
-  reportFailure(since: number): void {
-    const ended = !this.#isClosed && endWorkerCommands(since, this.context.stopTimeoutMs, this.warnOfWorker.bind(this));
-    if (ended) {
-      this.#add("the processes of workers", ended);
+  /** Called at a loss, and after the work. */
+  endEnvironment(): void {
+    if (this.#environment) {
+      this.#add("the processes with its env", this.#environment.endProcesses());
     }
   }
 
   /** Called when the holder's function has failed. It can have stopped its commands in a way that the client does not see. */
   abandon(): void {
-    this.reportFailure(this.since);
     const findLeft = () => [...this.#children].filter((child) => child.isCommand && !this.#kept.has(child));
     const wait = async () => {
       await this.context.retaining(this.#changed.until(() => findLeft().length === 0, undefined, this.context.stopTimeoutMs));
@@ -134,14 +143,6 @@ export class Jobs {
     if (findLeft().length > 0) {
       this.#add("its untracked processes", wait());
     }
-  }
-
-  warnOfWorker(pid: number, isLeftBehind: boolean): void {
-    const text = isLeftBehind
-      ? `${this.key} ends the process ${pid}, and any others that workers have left behind`
-      : `a worker's process ${pid} continues without ${this.key}; if it is part of the work, pass the pool's task to track`;
-    void (this.#hasWarned || this.context.warn(text));
-    this.#hasWarned = true;
   }
 
   /** Waits without a time limit, and warns after the stop timeout. */
@@ -167,15 +168,21 @@ export class Jobs {
     }
 
     this.#isClosed = true;
+    if (this.#environment) {
+      this.endEnvironment();
+      await this.untilEnded();
+      this.#environment = undefined;
+      this.#updateCrashProof();
+    }
+
     this.#children.forEach((child) => this.disown(child));
     removeLock();
   }
 
   /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
-  #trackPromise(job: PromiseLike<unknown>, since: number): Promise<unknown> {
+  #trackPromise(job: PromiseLike<unknown>): Promise<unknown> {
     const outcome = new Outcome((resolve) => resolve(job));
     this.#add("a tracked promise", outcome.catch(async (error: unknown) => {
-      this.reportFailure(since);
       await setImmediate();
       void (outcome.isRead || this.isStop(error) || this.context.warn(`a job of ${this.key} has failed`, error));
     }));
@@ -184,7 +191,7 @@ export class Jobs {
   }
 
   #updateCrashProof(): void {
-    this.context.leases.setCrashProof(this.lease, this.#children.size === 0);
+    this.context.leases.setCrashProof(this.lease, this.#children.size === 0 && !this.#environment);
   }
 
   #add(name: string, ended: Promise<unknown>): void {

@@ -84,6 +84,14 @@ export class Lock implements AsyncDisposable {
     return this.position.handover.signal;
   }
 
+  /**
+   * A copy of `process.env` for the commands that a worker thread or a `fork` starts for this lock. Send it with the task.
+   * On Linux, its processes get SIGTERM after the work, and at a loss. The release waits for their end.
+   */
+  get env(): Record<string, string | undefined> {
+    return this.jobs.createVariables();
+  }
+
   /** Whether the work must stop. Unlike the signal's event, it is also right while the event loop is blocked. */
   get isLost(): boolean {
     this.supervisor.checkLimit();
@@ -187,6 +195,7 @@ export class Lock implements AsyncDisposable {
   #lose(): void {
     const loss = (this.loss = new LockLostError(this.position.loss));
     this.stop(loss);
+    this.jobs.endEnvironment();
     this.#explaining = explainLoss(this.position, loss);
 
     // A callback that throws must not interrupt the session, or the other callbacks.

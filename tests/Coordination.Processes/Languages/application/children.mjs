@@ -1,5 +1,5 @@
 // The child processes and worker threads of a lock's work in Node.
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -13,6 +13,17 @@ import {
 
 const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
 const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
+
+// The worker of a pool, as a thread and as a fork.
+const WORKER = `let child;
+  (require("node:worker_threads").parentPort ?? process).on("message", (task) => task === "exit" ? process.exit() : task === "kill"
+    ? child.kill() : (child = require("node:child_process").spawn(task.command, { ...task, shell: true, stdio: "ignore" })));`;
+const startThread = () => new Worker(WORKER, { eval: true });
+function startFork() {
+  const fork = spawn(process.execPath, ["-e", WORKER], { stdio: [0, 1, 2, "ipc"] });
+  const exited = once(fork, "exit");
+  return { postMessage: (task) => fork.send(task), terminate: () => (fork.kill(), exited) };
+}
 
 await runCase({
   async cancelled() {
@@ -231,60 +242,67 @@ await runCase({
     stop.abort();
     await assertHeldUntil(call, () => connection.end());
 
-    // At a timeout, a pool first rejects its task, and then lets its worker exit. Each worker's command gets the signal.
-    const own = new Client({ endpoints, stopTimeoutMs: 600_000, onWarning: () => {} });
-    const exiting = `(require("node:worker_threads").parentPort ?? process).on("message", (command) =>
-      command ? require("node:child_process").exec(command) : process.exit())`;
-    const fork = () => {
-      const child = spawn(process.execPath, ["-e", exiting], { stdio: [0, 1, 2, "ipc"] });
-      return { postMessage: (message) => child.send(message) };
-    };
-    for (const isTracked of [false, true]) {
-      const [workers, ends] = [[new Worker(exiting, { eval: true }), new Worker(exiting, { eval: true }), fork()], []];
-      const task = async () => {
-        for (const one of workers) {
-          one.postMessage(script());
-          ends.push(once(await connected(), "close"));
-        }
-
-        server.emit("timeout");
-        throw new Error("timeout");
-      };
-      const timedOut = own.withLock(name, (lock) => (isTracked ? lock.track(task).catch(() => {}) : task())).catch(() => {});
-      await once(server, "timeout");
-      await assertHeldUntil(timedOut, () => workers.forEach((one) => one.postMessage("")));
-      await Promise.all(ends);
-    }
-
     // The function itself waits for the end of its pool.
     let child;
     const waited = client.withLock(name, () => {
-      child = spawn(process.execPath, ["-e", exiting], { stdio: [0, 1, 2, "ipc"] });
-      child.send(script('trap "" TERM;'));
+      child = spawn(process.execPath, ["-e", WORKER], { stdio: [0, 1, 2, "ipc"] });
+      child.send({ command: script('trap "" TERM;') });
       return once(child, "exit");
     });
     const left = await connected();
-    child.send("");
+    child.send("exit");
     await assertHeldUntil(waited, () => left.end());
-    await own.close();
   },
 
-  /** A fork is older than the lock. Its task fails when it has already ended. */
-  async forks() {
-    const program = `process.on("message", require("node:child_process").exec)`;
-    for (const kill of [(fork) => fork.kill(), (fork) => process.kill(fork.pid, "SIGKILL")]) {
-      const fork = spawn(process.execPath, ["-e", program], { stdio: [0, 1, 2, "ipc"] });
-      const call = client.withLock(name, async () => {
-        fork.send(script('trap "" TERM;'));
-        await once(fork, "exit");
-        throw new Error("the worker has ended");
-      });
-      const connection = await connected();
-      kill(fork);
-      await assertHeldUntil(call, () => connection.end());
+  /** The workers are older than the lock, and the function fails when its task does. */
+  async environment() {
+    const stubbornly = script('trap "" TERM;');
+    const fail = (lock, worker, task) => new Promise((_, reject) => {
+      worker.postMessage({ ...task, env: lock.env });
+      server.once("timeout", () => reject(new Error("timeout")));
+    });
+    const scopes = [
+      (work) => client.withLock(name, work), (work) => client.withLock(name, (lock) => lock.track(work(lock)).catch(() => {})),
+      async (work) => using(await client.lock(name), work),
+    ];
+    const ends = [() => {}, (worker) => worker.postMessage("kill"), (worker) => worker.terminate(), (worker) => worker.postMessage("exit")];
+    for (const [index, end] of ends.entries()) {
+      for (const worker of [startThread(), startFork()]) {
+        const call = scopes[index % 3]((lock) => fail(lock, worker, { command: stubbornly, detached: index === 2 })).catch(() => {});
+        const connection = await connected();
+        await end(worker);
+        server.emit("timeout");
+        await assertHeldUntil(call, () => connection.end());
+        await worker.terminate();
+      }
     }
 
-    ok(warnings.some((warning) => warning.endsWith("workers have left behind")));
+    ok(warnings.some((warning) => warning.endsWith("waits for the processes with its env")));
+
+    // Only the lock's own command gets SIGTERM: at a loss, and after the work.
+    const worker = startThread();
+    const [held, neighbour] = [await client.lock(name), await client.lock(`${name}-2`)];
+    const start = (env) => (worker.postMessage({ command: script(), env }), connected());
+    const [own, foreign, plain] = [await start(held.env), await start(neighbour.env), await start(undefined)];
+    await Promise.all([once(own, "close"), remove(held)]);
+    await held.release();
+    ok(!foreign.readableEnded);
+    await Promise.all([once(foreign, "close"), neighbour.release()]);
+    ok(!plain.readableEnded);
+    throws(() => neighbour.env, /already released/);
+    await Promise.all([once(plain.end(), "close"), worker.terminate()]);
+  },
+
+  /** A fork is older than the lock, whose listener kills it. */
+  async forks() {
+    const [fork, cancel] = [startFork(), new AbortController()];
+    const call = client.withLock(name, ({ signal }) => new Promise((resolve) => {
+      signal.addEventListener("abort", () => resolve(fork.terminate()));
+      fork.postMessage({ command: script('trap "" TERM;') });
+    }), cancel);
+    const connection = await connected();
+    cancel.abort();
+    await assertHeldUntil(call, () => connection.end());
 
     // execa reports a cancellation with its own error.
     const stop = new AbortController();
@@ -301,30 +319,14 @@ await runCase({
       throw new Error("timeout");
     });
     const patient = new Client({ endpoints, stopTimeoutMs: 600_000 });
-    const blocked = new Worker(`require("node:worker_threads").parentPort.on("message", require("node:child_process").execSync)`, {
-      eval: true,
-    });
-    const terminated = once(server, "failed").then(() => blocked.terminate());
-    for (const [holder, start, stop] of [
-      [client, () => blocked.postMessage(script()), () => {}],
-      [patient, () => spawn(script('trap "" TERM;'), { shell: true, detached: true }), ({ pid }) => process.kill(-pid)],
-    ]) {
-      const [call, [connection]] = [fail(holder, start, stop).catch(() => {}), await once(server, "failed")];
-      await assertHeldUntil(call, () => connection.end());
-    }
+    const group = () => spawn(script('trap "" TERM;'), { shell: true, detached: true });
+    const [call, [connection]] = [fail(patient, group, ({ pid }) => process.kill(-pid)).catch(() => {}), await once(server, "failed")];
+    await assertHeldUntil(call, () => connection.end());
 
     // A command that nothing has stopped continues.
     const [[left]] = await Promise.all([once(server, "failed"), rejects(fail(client, () => exec(script()), () => {}), /timeout/)]);
     ok(warnings.at(-1).endsWith("pass it to track"));
-    await Promise.all([patient.close(), terminated, once(left.end(), "close")]);
-
-    // So does that of a worker.
-    const busy = new Worker(`require("node:worker_threads").parentPort.once("message", require("node:child_process").exec)`, {
-      eval: true,
-    });
-    const [[task]] = await Promise.all([once(server, "failed"), rejects(fail(client, () => busy.postMessage(script()), () => {}))]);
-    ok(warnings.at(-1).endsWith("pass the pool's task to track"));
-    await Promise.all([once(busy, "exit"), task.end()]);
+    await Promise.all([patient.close(), once(left.end(), "close")]);
   },
 
   /** The lock neither waits for these processes, nor signals them. */
@@ -367,11 +369,12 @@ await runCase({
       import { spawn } from "node:child_process";
       const client = new Client(${JSON.stringify(options)});
       (await client.lock("${name}")).track(spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }));
+      (await client.lock("${name}-env")).env;
       await new Promise((resolve) => client.withLock("${name}-ended", () => new Promise(() => spawn("true").on("close", resolve))));
       process.kill(process.pid, "SIGKILL");`))]);
     const restarted = new Client(options);
     await restarted.withLock(`${name}-ended`, () => {});
-    equal(await restarted.tryLock(name), null);
+    deepEqual([await restarted.tryLock(name), await restarted.tryLock(`${name}-env`)], [null, null]);
     await restarted.close();
     rmSync(options.sessionDirectory, { recursive: true, force: true });
     connection.end();
