@@ -3,7 +3,7 @@ import type { Worker } from "node:worker_threads";
 import { after, now } from "../time.js";
 import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
 import type { Jobs } from "./jobs.js";
-import { identify, isRunning, type Process } from "./processes.js";
+import { identify, isRunning, type Process, readSession } from "./processes.js";
 import { endThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
 
 /** Other signals, such as SIGHUP, need not end a process. */
@@ -16,6 +16,7 @@ export class Child {
   #exited = Promise.resolve();
   #ended: Promise<void> | undefined;
   #isCutShort = false;
+  #isKilled = false;
   /** The signal that its descendants have missed. */
   #signal: NodeJS.Signals | undefined;
 
@@ -42,6 +43,25 @@ export class Child {
   get isCommand(): boolean {
     const native = Reflect.get(this.handle, "_handle") as { hasRef?(): boolean } | undefined;
     return this.handle instanceof ChildProcess && !this.handle.connected && native?.hasRef?.() !== false;
+  }
+
+  get isTerminatedThread(): boolean {
+    return !(this.handle instanceof ChildProcess) && this.#isKilled;
+  }
+
+  /** Returns the processes that would continue the work after an exit. An untracked one can be meant to stay, if it is detached. */
+  findSurvivors(isJob: boolean): Process[] {
+    const pid = this.handle instanceof ChildProcess ? this.handle.pid : undefined;
+    if (!pid || (!isJob && (!this.isCommand || readSession(pid) === pid))) {
+      return [];
+    }
+
+    if (this.hasExited) {
+      return this.#isCutShort ? this.#findLeftovers(pid) : [];
+    }
+
+    // One that was killed can be cleaning up.
+    return [identify(pid), ...findDescendants(pid), ...this.#findLeftovers(pid)].filter((one) => !this.#isKilled || one.pid !== pid);
   }
 
   /** Called once, after its start. Its locks know of its exit before the program does. */
@@ -82,6 +102,7 @@ export class Child {
     }
 
     if (!this.hasExited && this.isEndedBy(signal)) {
+      this.#isKilled = true;
       this.cutShort();
     }
   }

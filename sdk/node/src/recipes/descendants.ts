@@ -62,6 +62,16 @@ export async function endDescendants(find: () => Process[], getSignal: () => Nod
   }
 }
 
+/** Sends SIGTERM to processes and their descendants, without a wait. */
+export function terminateAll(found: Process[]): void {
+  for (const { pid } of found.filter(isRunning).flatMap(withDescendants)) {
+    if (!sent.has(pid)) {
+      sent.set(pid, "SIGTERM");
+      sendSignal(pid, "SIGTERM");
+    }
+  }
+}
+
 function withDescendants(parent: Process): Process[] {
   return [parent, ...findDescendants(parent.pid)];
 }

@@ -45,6 +45,7 @@ export function settleAtExit(context: Context, locks: Lock[]): void {
   const isOver = (lock: Lock) => !mayContinue(lock) && (lock.isReleasing || !lock.isScoped);
   const ended = closed.filter(isOver);
   closed.forEach((lock) => isOver(lock) || context.warnNow(`${lock.key} is left to expire, because its work may still run`));
+  locks.forEach((lock) => lock.jobs.terminateProcesses());
   for (const { key } of ended.length === 0 || tryRun(() => release(context, ended)) ? [] : ended) {
     context.warnNow(`${key} is left to expire; release it before process.exit`);
   }

@@ -8,6 +8,7 @@ import { Condition } from "../signals.js";
 import { after, now } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
+import { terminateAll } from "./descendants.js";
 import { Environment } from "./environment.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
@@ -28,7 +29,7 @@ class Outcome<T> extends Promise<T> {
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
   readonly since = now();
-  readonly #running = new Set<{ name: string }>();
+  readonly #running = new Set<{ name: string; child: Child | undefined }>();
   readonly #changed = new Condition();
   readonly #firstChild = addLock();
   readonly #children = new Set<Child>();
@@ -42,6 +43,10 @@ export class Jobs {
 
   get isEmpty(): boolean {
     return this.#running.size === 0;
+  }
+
+  get hasEnvironment(): boolean {
+    return this.#environment !== undefined;
   }
 
   /** Whether a process or worker thread runs that is no job, but has the lock's `env`, or has started while the lock was held. */
@@ -117,8 +122,11 @@ export class Jobs {
   keep(child: Child): void {
     if (!this.#kept.has(child)) {
       this.#kept.add(child);
-      this.#add(`${child.name} or its descendants`, child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child)));
+      const ended = child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child));
+      this.#add(`${child.name} or its descendants`, ended, child);
     }
+
+    this.#changed.notify();
   }
 
   /** Called before the lock's signal cancels the work. A listener can stop a tracked child in any way, such as a message. */
@@ -131,6 +139,12 @@ export class Jobs {
     if (this.#environment) {
       this.#add("the processes with its env", this.#environment.endProcesses());
     }
+  }
+
+  /** Called at the exit of the process. Nothing renews the lock then, so its commands must end before it expires. */
+  terminateProcesses(): void {
+    const survivors = [...this.#children].flatMap((child) => child.findSurvivors(this.#kept.has(child)));
+    terminateAll([...survivors, ...(this.#environment?.findProcesses() ?? [])]);
   }
 
   /** Called when the holder's function has failed. It can have stopped its commands in a way that the client does not see. */
@@ -149,11 +163,18 @@ export class Jobs {
   async untilEnded(): Promise<void> {
     const warn = () => this.context.warn(`the release of ${this.key} waits for ${this.#listNames()}`);
     const stopTimer = after(this.isEmpty ? Infinity : this.context.stopTimeoutMs, () => this.isEmpty || warn());
+    const isWorkOver = () => [...this.#running].every(({ child }) => child?.isTerminatedThread);
     while (!this.isEmpty) {
-      await this.#changed.until(() => this.isEmpty);
+      await this.#changed.until(isWorkOver);
 
       // The code that awaits a job can track the next one.
       await setImmediate();
+      if (!this.isEmpty && isWorkOver()) {
+        // A terminated thread cannot exit until the command of its `execSync` has ended.
+        this.endEnvironment();
+        await this.#changed.until(() => this.isEmpty);
+        await setImmediate();
+      }
     }
 
     stopTimer();
@@ -194,8 +215,8 @@ export class Jobs {
     this.context.leases.setCrashProof(this.lease, this.#children.size === 0 && !this.#environment);
   }
 
-  #add(name: string, ended: Promise<unknown>): void {
-    const job = { name };
+  #add(name: string, ended: Promise<unknown>, child?: Child): void {
+    const job = { name, child };
     this.#running.add(job);
     void ended.finally(() => {
       this.#running.delete(job);

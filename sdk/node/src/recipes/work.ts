@@ -42,7 +42,12 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
     return result;
   } catch (error) {
     const loss = lock.loss ?? lock.overdue;
-    throw loss && isCausedBy(lock.signal, error) ? loss : error;
+    if (loss && isCausedBy(lock.signal, error)) {
+      throw loss;
+    }
+
+    // The error of a command does not tell that the client has ended it.
+    throw loss && lock.jobs.hasEnvironment ? Object.assign(loss, { cause: error }) : error;
   } finally {
     unsubscribe();
     await lock.release();

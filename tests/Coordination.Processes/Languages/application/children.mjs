@@ -1,7 +1,7 @@
 // The child processes and worker threads of a lock's work in Node.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { on, once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir, uptime } from "node:os";
 import { promisify } from "node:util";
@@ -291,6 +291,61 @@ await runCase({
     ok(!plain.readableEnded);
     throws(() => neighbour.env, /already released/);
     await Promise.all([once(plain.end(), "close"), worker.terminate()]);
+  },
+
+  /** The client ends a command that blocks a terminated thread, and explains the failure of one that it has ended at a loss. */
+  async blocked() {
+    const program = `require("node:worker_threads").parentPort.on("message", (task) =>
+      require("node:child_process").execSync(task.command, task))`;
+    for (const isLost of [false, true]) {
+      const [worker, cancel] = [new Worker(program, { eval: true }), new AbortController()];
+      const call = client.withLock(name, async (lock) => {
+        worker.postMessage({ command: script(), env: lock.env, stdio: "ignore" });
+        const [failed, closed] = [once(worker, "error"), once(await connected(), "close")];
+        if (isLost) {
+          throw (await Promise.all([failed, closed, remove(lock)]))[0][0];
+        }
+
+        cancel.abort();
+        void worker.terminate();
+      }, cancel);
+      await (isLost ? rejects(call, (error) => error.name === "LockLostError" && /Command failed/.test(error.cause.message)) : call);
+    }
+
+    await (await other.tryLock(name)).release();
+  },
+
+  /** Nothing renews a lock after an exit, so its commands get SIGTERM. A detached and untracked one stays. */
+  async survivors() {
+    for (const [index, end] of ["process.exit()", "throw new Error('bug')", "client.close().then(() => process.exit())"].entries()) {
+      const call = runProgram(`
+        import { spawn } from "node:child_process";
+        import { Worker } from "node:worker_threads";
+        const client = new Client({ endpoints: "${endpoints}", stopTimeoutMs: 50 });
+        const [command, options] = [${JSON.stringify(script())}, { shell: true, stdio: "ignore" }];
+        const worker = new Worker(${JSON.stringify(WORKER)}, { eval: true, execArgv: [] });
+        await client.withLock("${name}-${index}", (lock) => new Promise(() => {
+          spawn(command, { ...options, detached: true });
+          process.stdin.once("data", () => {
+            spawn(command, options);
+            lock.track(spawn(command, { ...options, detached: true }));
+            worker.postMessage({ command, env: lock.env });
+            process.stdin.once("data", () => { ${end}; });
+          });
+        }));`);
+      const [service, ends] = [await connected(), []];
+      call.child.stdin.write("start");
+      for await (const [connection] of on(server, "connection")) {
+        if (ends.push(once(connection.resume(), "close")) === 3) {
+          break;
+        }
+      }
+
+      call.child.stdin.write("end");
+      await Promise.all([call.catch(() => {}), ...ends]);
+      ok(!service.readableEnded);
+      await once(service.end(), "close");
+    }
   },
 
   /** A fork is older than the lock, whose listener kills it. */
