@@ -134,7 +134,7 @@ export class Jobs {
     this.#kept.forEach((child) => child.cutShort());
   }
 
-  /** Called at a loss, and after the work. */
+  /** Called when the work must stop, and after it. */
   endEnvironment(): void {
     if (this.#environment) {
       this.#add("the processes with its env", this.#environment.endProcesses());

@@ -57,7 +57,7 @@ export class Lock implements AsyncDisposable {
     this.fencingToken = position.ticket.token;
     this.key = position.ticket.key;
     this.position = position;
-    this.jobs = new Jobs(position.context, this.key, position.lease, (error) => isCausedBy(this.#stop?.signal, error));
+    this.jobs = new Jobs(position.context, this.key, position.lease, (error) => this.isStop(error));
     this.supervisor = new Supervisor(this, maxHoldMs);
     this.#onEnd = onEnd;
     this.#letExit = position.context.retain();
@@ -86,7 +86,7 @@ export class Lock implements AsyncDisposable {
 
   /**
    * A copy of `process.env` for the commands that a worker thread or a `fork` starts for this lock. Send it with the task.
-   * On Linux, its processes get SIGTERM after the work, and at a loss. The release waits for their end.
+   * On Linux, its processes get SIGTERM when the work must stop, and after it. The release waits for their end.
    */
   get env(): Record<string, string | undefined> {
     return this.jobs.createVariables();
@@ -115,6 +115,11 @@ export class Lock implements AsyncDisposable {
   /** @internal Whether its work was signalled. */
   get isStopped(): boolean {
     return this.#stopped !== undefined;
+  }
+
+  /** @internal Whether the stop of the work has caused an error. That of a command with `env` does not tell who has ended it. */
+  isStop(error: unknown): boolean {
+    return isCausedBy(this.#stop?.signal, error) || (this.jobs.hasEnvironment && this.isStopped && this.#stopped!.reason !== RELEASED);
   }
 
   /** @internal Whether the holder has ended its work. */
@@ -160,6 +165,11 @@ export class Lock implements AsyncDisposable {
       }
     }
 
+    // A signal cannot be sent to a worker. A loss also ends the commands that have started since an earlier stop.
+    if (reason !== RELEASED && (reason === this.#stopped.reason || reason === this.loss)) {
+      this.jobs.endEnvironment();
+    }
+
     this.#abort();
     this.#letExit();
   }
@@ -195,7 +205,6 @@ export class Lock implements AsyncDisposable {
   #lose(): void {
     const loss = (this.loss = new LockLostError(this.position.loss));
     this.stop(loss);
-    this.jobs.endEnvironment();
     this.#explaining = explainLoss(this.position, loss);
 
     // A callback that throws must not interrupt the session, or the other callbacks.

@@ -42,12 +42,11 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
     return result;
   } catch (error) {
     const loss = lock.loss ?? lock.overdue;
-    if (loss && isCausedBy(lock.signal, error)) {
-      throw loss;
+    if (isCausedBy(lock.signal, error)) {
+      throw loss ?? error;
     }
 
-    // The error of a command does not tell that the client has ended it.
-    throw loss && lock.jobs.hasEnvironment ? Object.assign(loss, { cause: error }) : error;
+    throw lock.isStop(error) ? (loss ? Object.assign(loss, { cause: error }) : lock.signal.reason) : error;
   } finally {
     unsubscribe();
     await lock.release();
@@ -73,7 +72,7 @@ export async function runAsLeader(
         await (leadership.isReleasing ? context.retaining(pause(RETRY_MS, signal)).catch(ignore) : undefined);
       }
     } catch (error) {
-      if (!isCausedBy(leadership.signal, error)) {
+      if (!leadership.isStop(error)) {
         throw error;
       }
     }

@@ -293,25 +293,27 @@ await runCase({
     await Promise.all([once(plain.end(), "close"), worker.terminate()]);
   },
 
-  /** The client ends a command that blocks a terminated thread, and explains the failure of one that it has ended at a loss. */
+  /** The client ends a command that blocks a terminated thread, and explains the failure of one that it has stopped. */
   async blocked() {
     const program = `require("node:worker_threads").parentPort.on("message", (task) =>
       require("node:child_process").execSync(task.command, task))`;
-    for (const isLost of [false, true]) {
-      const [worker, cancel] = [new Worker(program, { eval: true }), new AbortController()];
-      const call = client.withLock(name, async (lock) => {
-        worker.postMessage({ command: script(), env: lock.env, stdio: "ignore" });
-        const [failed, closed] = [once(worker, "error"), once(await connected(), "close")];
-        if (isLost) {
-          throw (await Promise.all([failed, closed, remove(lock)]))[0][0];
-        }
+    const start = async (lock) => {
+      const worker = new Worker(program, { eval: true });
+      worker.postMessage({ command: script(), env: lock.env, stdio: "ignore" });
+      return { worker, failed: once(worker, "error"), closed: once(await connected(), "close") };
+    };
+    const failAt = (stop) => async (lock) => {
+      const { failed, closed } = await start(lock);
+      throw (await Promise.all([failed, closed, stop(lock)]))[0][0];
+    };
+    await client.withLock(name, async (lock) => void (await start(lock)).worker.terminate());
+    await rejects(
+      client.withLock(name, failAt(remove)), (error) => error.name === "LockLostError" && /Command failed/.test(error.cause.message));
 
-        cancel.abort();
-        void worker.terminate();
-      }, cancel);
-      await (isLost ? rejects(call, (error) => error.name === "LockLostError" && /Command failed/.test(error.cause.message)) : call);
-    }
-
+    const [cancel, resign] = [new AbortController(), new AbortController()];
+    await rejects(client.withLock(name, failAt(() => cancel.abort()), cancel), (error) => error === cancel.signal.reason);
+    await client.runAsLeader(name, failAt(() => resign.abort()), resign);
+    ok(!warnings.some((warning) => warning.includes("failed")));
     await (await other.tryLock(name)).release();
   },
 
