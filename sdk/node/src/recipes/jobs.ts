@@ -134,11 +134,9 @@ export class Jobs {
     this.#kept.forEach((child) => child.cutShort());
   }
 
-  /** Called when the work must stop, and after it. */
-  endEnvironment(): void {
-    if (this.#environment) {
-      this.#add("the processes with its env", this.#environment.endProcesses());
-    }
+  /** Called when the work must stop. Ends the processes with the lock's `env`, also those that start later. */
+  stopCommands(mayWorkRun: () => boolean): void {
+    void this.#environment?.endProcessesWhile(() => !this.#isClosed && mayWorkRun());
   }
 
   /** Called at the exit of the process. Nothing renews the lock then, so its commands must end before it expires. */
@@ -171,7 +169,7 @@ export class Jobs {
       await setImmediate();
       if (!this.isEmpty && isWorkOver()) {
         // A terminated thread cannot exit until the command of its `execSync` has ended.
-        this.endEnvironment();
+        this.stopCommands(() => !this.isEmpty);
         await this.#changed.until(() => this.isEmpty);
         await setImmediate();
       }
@@ -190,7 +188,7 @@ export class Jobs {
 
     this.#isClosed = true;
     if (this.#environment) {
-      this.endEnvironment();
+      this.#add("the processes with its env", this.#environment.endProcesses());
       await this.untilEnded();
       this.#environment = undefined;
       this.#updateCrashProof();

@@ -86,10 +86,12 @@ export class Lock implements AsyncDisposable {
 
   /**
    * A copy of `process.env` for the commands that a worker thread or a `fork` starts for this lock. Send it with the task.
-   * On Linux, its processes get SIGTERM when the work must stop, and after it. The release waits for their end.
+   * On Linux, its processes get SIGTERM as soon as the signal has aborted. The release waits for their end.
    */
   get env(): Record<string, string | undefined> {
-    return this.jobs.createVariables();
+    const variables = this.jobs.createVariables();
+    this.#stopCommands();
+    return variables;
   }
 
   /** Whether the work must stop. Unlike the signal's event, it is also right while the event loop is blocked. */
@@ -165,13 +167,16 @@ export class Lock implements AsyncDisposable {
       }
     }
 
-    // A signal cannot be sent to a worker. A loss also ends the commands that have started since an earlier stop.
-    if (reason !== RELEASED && (reason === this.#stopped.reason || reason === this.loss)) {
-      this.jobs.endEnvironment();
-    }
-
     this.#abort();
+    this.#stopCommands();
     this.#letExit();
+  }
+
+  /** A signal cannot be sent to a worker, whose task can also start a command later. */
+  #stopCommands(): void {
+    if (this.#stopped) {
+      this.jobs.stopCommands(() => this.isScoped || !this.jobs.isEmpty);
+    }
   }
 
   #abort(): void {

@@ -15,9 +15,15 @@ const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c",
 const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
 
 // The worker of a pool, as a thread and as a fork.
-const WORKER = `let child;
-  (require("node:worker_threads").parentPort ?? process).on("message", (task) => task === "exit" ? process.exit() : task === "kill"
-    ? child.kill() : (child = require("node:child_process").spawn(task.command, { ...task, shell: true, stdio: "ignore" })));`;
+const WORKER = `
+  const port = require("node:worker_threads").parentPort ?? process;
+  let child;
+  port.on("message", (task) => {
+    if (task === "exit") process.exit();
+    if (task === "kill") return child.kill();
+    child = require("node:child_process").spawn(task.command, { ...task, shell: true, stdio: "ignore" });
+    child.on("exit", (code, signal) => task.isReported && port.postMessage(signal));
+  });`;
 const startThread = () => new Worker(WORKER, { eval: true });
 function startFork() {
   const fork = spawn(process.execPath, ["-e", WORKER], { stdio: [0, 1, 2, "ipc"] });
@@ -284,7 +290,15 @@ await runCase({
     const [held, neighbour] = [await client.lock(name), await client.lock(`${name}-2`)];
     const start = (env) => (worker.postMessage({ command: script(), env }), connected());
     const [own, foreign, plain] = [await start(held.env), await start(neighbour.env), await start(undefined)];
+    held.track(once(server, "done"));
     await Promise.all([once(own, "close"), remove(held)]);
+
+    // A task that was queued starts its command long after the loss.
+    const late = held.env;
+    equal(await other.tryLock(`${name}-2`, { waitMs: 300 }), null);
+    worker.postMessage({ command: "exec sleep 600", env: late, isReported: true });
+    equal((await once(worker, "message"))[0], "SIGTERM");
+    server.emit("done");
     await held.release();
     ok(!foreign.readableEnded);
     await Promise.all([once(foreign, "close"), neighbour.release()]);
