@@ -62,10 +62,11 @@ export async function endDescendants(find: () => Process[], getSignal: () => Nod
   }
 }
 
-/** Sends SIGTERM to processes and their descendants, without a wait. */
+/** Sends SIGTERM to processes and their descendants, without a wait. Those that have their signal can be cleaning up. */
 export function terminateAll(found: Process[]): void {
+  const cleaning = new Set([...sent.keys()].flatMap(findDescendants).map(({ pid }) => pid));
   for (const { pid } of found.filter(isRunning).flatMap(withDescendants)) {
-    if (!sent.has(pid)) {
+    if (!sent.has(pid) && !cleaning.has(pid)) {
       sent.set(pid, "SIGTERM");
       sendSignal(pid, "SIGTERM");
     }

@@ -362,6 +362,21 @@ await runCase({
       ok(!service.readableEnded);
       await once(service.end(), "close");
     }
+
+    // The cleanup of a command that has its signal continues. It returns what the test sends.
+    const socket = `/dev/tcp/127.0.0.1/${server.address().port}`;
+    const command = `trap 'cat <>${socket} >&0; exit' TERM; cat <${socket}`;
+    const call = runProgram(`
+      import { spawn } from "node:child_process";
+      const lock = await new Client({ endpoints: "${endpoints}" }).lock("${name}-cleanup");
+      spawn("bash", ["-c", ${JSON.stringify(command)}], { env: lock.env, stdio: "ignore" });
+      process.stdin.once("data", () => (lock.release(), process.stdin.once("data", () => process.exit())));`);
+    await connected();
+    const [cleanup] = await Promise.all([connected(), call.child.stdin.write("release")]);
+    await Promise.all([call, call.child.stdin.write("exit")]);
+    cleanup.on("error", () => {}).write("alive");
+    equal(`${(await Promise.race([once(cleanup, "data"), once(cleanup, "close")]))[0]}`, "alive");
+    await once(cleanup.end(), "close");
   },
 
   /** A fork is older than the lock, whose listener kills it. */
