@@ -1,0 +1,37 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { createMark, endDescendants } from "./descendants.js";
+import { findProcessIds, identify, type Process, readEnvironment } from "./processes.js";
+
+const SEARCH_MS = 100;
+
+/** The variables of `lock.env`. A process that has them belongs to the lock, whatever has started it. */
+export class Environment {
+  readonly #mark = createMark();
+  #ended = Promise.resolve();
+  #isRepeating = false;
+
+  get variables(): Record<string, string | undefined> {
+    return { ...process.env, ...Object.fromEntries(this.#mark ? [this.#mark.split("=")] : []) };
+  }
+
+  findProcesses(): Process[] {
+    return findProcessIds().filter((pid) => readEnvironment(pid).includes(this.#mark!)).map(identify);
+  }
+
+  /** Calls take turns, because a second search would find the commands with which a process cleans up. */
+  endProcesses(): Promise<void> {
+    return (this.#ended = this.#ended.then(() => endDescendants(() => this.findProcesses(), () => "SIGTERM")));
+  }
+
+  async endProcessesWhile(mayStart: () => boolean): Promise<void> {
+    if (!this.#isRepeating) {
+      this.#isRepeating = true;
+      do {
+        await this.endProcesses();
+        await sleep(SEARCH_MS, undefined, { ref: false });
+      } while (mayStart());
+
+      this.#isRepeating = false;
+    }
+  }
+}
