@@ -95,7 +95,7 @@ internal sealed class Applier(
         _answers.EnsureCapacity(entries.Length);
         _state.ResultBytesMax = options.ResultBytesMax;
         var tightDisk = options is { Disk.IsTight: true, IsWitness: false } ? options.Disk : null;
-        var applied = 0;
+        var (applied, bytesBefore) = (0, AppliedBytes);
         WaitingBytes = 0;
         foreach (var entry in entries)
         {
@@ -130,6 +130,7 @@ internal sealed class Applier(
         }
 
         Commit();
+        options.Disk?.OnApplied(AppliedBytes - bytesBefore);
         var took = Stopwatch.GetElapsedTime(began);
         if (took > options.WarningApplyDuration)
         {

@@ -128,6 +128,9 @@ public sealed class PartitionReplica
     /// <summary>Gets the space on this member's disk that clients' writes can still take.</summary>
     public long UsableDiskBytes => _disks?.Own.UsableBytes ?? long.MaxValue;
 
+    /// <summary>Gets the space that writes through this member can still take, also on the disks of a majority.</summary>
+    public long WritableDiskBytes => _disks?.FindUsableBytes(_loop.Members.View) ?? long.MaxValue;
+
     /// <summary>
     /// Gets a token that is cancelled while the other replicas continue without this one, because its disk is stalled or full. Each such
     /// period has a new token.

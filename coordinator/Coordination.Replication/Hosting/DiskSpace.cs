@@ -1,3 +1,4 @@
+using System.Numerics;
 using Coordination.Raft.Log;
 using Coordination.Raft.Messages;
 using Microsoft.Extensions.Logging;
@@ -45,6 +46,7 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     private long _acceptedBytes;
     private long _nextWarning = long.MinValue;
     private int _state;
+    private int _usableLevel = FindLevel(ScarceBytes);
 
     /// <summary>Gets the clock.</summary>
     public TimeProvider Time => time;
@@ -60,6 +62,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
 
     /// <summary>Gets or sets the action for a new <see cref="State"/>, on any thread. It must not block.</summary>
     public Action? Changed { get; set; }
+
+    /// <summary>Gets or sets the action for when scarce usable space has halved or doubled, on any thread. It must not block.</summary>
+    public Action? UsableChanged { get; set; }
 
     /// <summary>Gets a value that indicates whether the node must save space.</summary>
     public bool IsScarce
@@ -77,9 +82,15 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         get
         {
             ReadIfOld();
-            return Math.Max(0, SpareBytes - ClientsReserveBytes);
+            return LastUsableBytes;
         }
     }
+
+    /// <summary>Gets the <see cref="UsableBytes"/> as they were read last.</summary>
+    public long LastUsableBytes => Math.Max(0, SpareBytes - ClientsReserveBytes);
+
+    /// <summary>Gets a value that indicates whether pending writes could take all of the <see cref="LastUsableBytes"/>.</summary>
+    public bool IsUsableScarce => Volatile.Read(ref _usableLevel) < FindLevel(ScarceBytes);
 
     /// <summary>
     /// Gets a value that indicates whether more compacted history can be removed. The deletions take space until the store is rewritten.
@@ -190,8 +201,23 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         return unflushed <= UnflushedBytesMax ? 0 : Math.Max(0, unflushed + (unflushed / 8) + ReservedInFlushBytes - readFree());
     }
 
+    /// <summary>
+    /// Called with the size of applied entries. The member that accepts writes knows this disk only from its reports, and fast writes
+    /// could take the reserve between two regular readings.
+    /// </summary>
+    public void OnApplied(long bytes)
+    {
+        // The log has a copy, and so have the state and the reserve for deletions, each with a quarter more.
+        if (LastState == DiskState.Free && Interlocked.Add(ref _acceptedBytes, 4 * bytes) > LastUsableBytes / 4)
+        {
+            Read();
+        }
+    }
+
     /// <summary>Called when files were deleted, so that the free space is read again.</summary>
     public void OnFreed() => Volatile.Write(ref _nextReading, long.MinValue);
+
+    private static int FindLevel(long usableBytes) => BitOperations.Log2((ulong)Math.Min(usableBytes, ScarceBytes) >> 20);
 
     private bool TryUse(long bytes, bool isOfClient)
     {
@@ -237,6 +263,12 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         var state = spare <= ReservedForVotesBytes || IsLogWaiting() ? DiskState.Exhausted
             : spare <= ReservedBytes + deletions ? DiskState.Full
             : DiskState.Free;
+        var level = FindLevel(LastUsableBytes);
+        if (Interlocked.Exchange(ref _usableLevel, level) != level)
+        {
+            UsableChanged?.Invoke();
+        }
+
         var before = (DiskState)Interlocked.Exchange(ref _state, (int)state);
         if (state == before)
         {

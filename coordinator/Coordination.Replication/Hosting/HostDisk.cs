@@ -29,7 +29,7 @@ internal sealed class HostDisk : IDisposable
             UnflushedBytesMax = memory.UnflushedBytesMax,
         };
         Members = new MemberDisks(options.MemberId, space, options.Network, time) { MayHaveShortage = () => activity.HasShortage };
-        space.Changed = Members.Report;
+        (space.Changed, space.UsableChanged) = (Members.Report, Members.ReportUsable);
         _sampler = new DiskSampler(committer, _freeSpace, options.DataDirectory);
         _logSize = new LogSizeLimit(committer, space, options.Replica.IsWitness, time);
     }

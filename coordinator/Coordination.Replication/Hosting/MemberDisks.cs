@@ -19,6 +19,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     private readonly ConcurrentDictionary<ulong, (DiskState State, long Received)> _reports = new();
     private readonly ConcurrentDictionary<ulong, (DiskShortage Shortage, long Received)> _shortages = new();
     private readonly ConcurrentDictionary<ulong, long> _deletionRoom = new();
+    private readonly ConcurrentDictionary<ulong, (long Bytes, long Received)> _usable = new();
     private volatile HostedPartitions _hosted = HostedPartitions.None;
     private volatile bool _isAnyFull;
     private DiskState _reported;
@@ -56,6 +57,19 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
 
     /// <summary>Receives the space that another member with a full disk has left for tombstones.</summary>
     public void ReceiveDeletionRoom(ulong member, long bytes) => _deletionRoom[member] = bytes;
+
+    /// <summary>Receives the space that clients' writes can still take on another member's nearly full disk.</summary>
+    public void ReceiveUsable(ulong member, long bytes) => _usable[member] = (bytes, time.GetTimestamp());
+
+    /// <summary>
+    /// Returns the space that writes through this member can still take without using the reserve of a majority, or its own. A member
+    /// with a full disk leaves the writes to the others.
+    /// </summary>
+    public long FindUsableBytes(MembersView members)
+    {
+        var ownBytes = own.State == DiskState.Free ? own.LastUsableBytes : long.MaxValue;
+        return _usable.IsEmpty ? ownBytes : Math.Min(ownBytes, FindOfMajority(members.Published.Voters, FindUsableBytes));
+    }
 
     /// <summary>Receives the largest shortage of another member.</summary>
     public void ReceiveShortage(ulong member, DiskShortage shortage) => _shortages[member] = (shortage, time.GetTimestamp());
@@ -109,8 +123,8 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     /// </summary>
     public bool CanDelete(long bytes, IReadOnlyList<ulong> voters) => own.CanDelete(
         bytes,
-        voters.Select(voter => StateOf(voter) == DiskState.Free ? long.MaxValue : _deletionRoom.GetValueOrDefault(voter, long.MaxValue))
-            .OrderDescending().Skip(Majority.Of(voters.Count) - 1).DefaultIfEmpty(long.MaxValue).First());
+        FindOfMajority(
+            voters, voter => StateOf(voter) == DiskState.Free ? long.MaxValue : _deletionRoom.GetValueOrDefault(voter, long.MaxValue)));
 
     /// <summary>Returns whether a majority can store entries of clients.</summary>
     public bool HasFreeMajority(IReadOnlyList<ulong> voters) => HasMajority(voters, DiskState.Free);
@@ -135,6 +149,16 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         if (own.State != DiskState.Free || _reported != DiskState.Free)
         {
             Report();
+        }
+
+        if (own.IsUsableScarce)
+        {
+            ReportUsable();
+        }
+
+        foreach (var report in _usable.Where(report => time.GetElapsedTime(report.Value.Received) >= ReportAgeMax))
+        {
+            _usable.TryRemove(report);
         }
 
         var shortage = MayHaveShortage() ? FindOwnShortage() : null;
@@ -166,6 +190,15 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         }
     }
 
+    /// <summary>Reports to all others how much space clients' writes can still take, so that they slow down in time.</summary>
+    public void ReportUsable()
+    {
+        if (network is not null && _hosted.All.Count > 0)
+        {
+            FindOthers().ForEach(member => network.ReportUsableSpace(member, own.LastUsableBytes));
+        }
+    }
+
     /// <summary>Reports a full disk ahead of a learner's acknowledgement, which can earn it a vote before the next report.</summary>
     public void ReportAsLearner(ReplicaId leader)
     {
@@ -174,6 +207,16 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
             network?.ReportDisk(leader, own.LastState);
         }
     }
+
+    /// <summary>Returns the most bytes that a majority has.</summary>
+    private static long FindOfMajority(IReadOnlyList<ulong> voters, Func<ulong, long> findBytes) =>
+        voters.Select(findBytes).OrderDescending().Skip(Majority.Of(voters.Count) - 1).DefaultIfEmpty(long.MaxValue).First();
+
+    private long FindUsableBytes(ulong member) =>
+        member == memberId ? own.LastUsableBytes
+        : network?.IsConnected(new ReplicaId(member)) == false ? 0
+        : _usable.TryGetValue(member, out var report) ? report.Bytes
+        : long.MaxValue;
 
     private List<ReplicaId> FindOthers()
     {

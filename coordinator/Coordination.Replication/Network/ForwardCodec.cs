@@ -27,6 +27,9 @@ internal static class ForwardCodec
     /// <summary>The payload is the space that the sender's full disk has left for tombstones.</summary>
     public const byte DeletionRoom = 18;
 
+    /// <summary>The payload is the space that clients' writes can still take on the sender's nearly full disk.</summary>
+    public const byte UsableSpace = 19;
+
     /// <summary>The receiver does not know the kind of request, or the request is invalid.</summary>
     public const uint NotUnderstood = 1;
 

@@ -56,6 +56,11 @@ public interface IReplicaNetwork
     {
     }
 
+    /// <summary>Reports to another member the space that clients' writes can still take on a nearly full disk. Can be lost.</summary>
+    void ReportUsableSpace(ReplicaId member, long bytes)
+    {
+    }
+
     /// <summary>Reports this member's health to another one (<see cref="MemberHealth.Receive"/>). Can be lost.</summary>
     void ReportHealth(ReplicaId member, HealthReport report);
 

@@ -113,12 +113,10 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     }
 
     /// <inheritdoc/>
-    public void ReportDeletionRoom(ReplicaId member, long bytes)
-    {
-        var payload = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(payload, bytes);
-        _ = SendUrgentAsync(member, new PartitionId(0), ForwardCodec.DeletionRoom, payload);
-    }
+    public void ReportDeletionRoom(ReplicaId member, long bytes) => ReportBytes(member, ForwardCodec.DeletionRoom, bytes);
+
+    /// <inheritdoc/>
+    public void ReportUsableSpace(ReplicaId member, long bytes) => ReportBytes(member, ForwardCodec.UsableSpace, bytes);
 
     /// <inheritdoc/>
     public void ReportHealth(ReplicaId member, HealthReport report)
@@ -237,6 +235,12 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
             return new ForwardAnswer(0, default);
         }
 
+        if (request is { Kind: ForwardCodec.UsableSpace, Payload.Length: >= sizeof(long) })
+        {
+            _host?.Disks.ReceiveUsable(sender.Value, BinaryPrimitives.ReadInt64LittleEndian(request.Payload.Span));
+            return new ForwardAnswer(0, default);
+        }
+
         if (request.Kind == ForwardCodec.DiskShortage && DiskShortage.Decode(request.Partition.Value, request.Payload.Span) is { } shortage)
         {
             _host?.Disks.ReceiveShortage(sender.Value, shortage);
@@ -269,6 +273,13 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     {
         await _network.DisposeAsync().ConfigureAwait(false);
         _incoming.Dispose();
+    }
+
+    private void ReportBytes(ReplicaId member, byte kind, long bytes)
+    {
+        var payload = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(payload, bytes);
+        _ = SendUrgentAsync(member, new PartitionId(0), kind, payload);
     }
 
     /// <summary>Renewals and reports must not wait behind writes, least of all on a slow link.</summary>

@@ -56,6 +56,7 @@ public sealed class DiskSpaceTests
         {
             Assert.True(_disk.TryUse(1000));
             Assert.False(_disk.IsScarce);
+            _disk.OnApplied(1000);
         }
 
         Assert.Equal(1, _readings);
@@ -100,6 +101,38 @@ public sealed class DiskSpaceTests
         Assert.True(_disk.CanDelete(_deletions));
         Assert.True(_disk.CanRemoveHistory);
         Assert.Equal(0, _disk.FindMissingToApply(_deletions));
+    }
+
+    [Fact]
+    public void Fast_writes_through_another_member_are_noticed_before_they_take_that_space()
+    {
+        _free = 64 * MiB;
+        Assert.Equal(DiskState.Free, _disk.State);
+
+        while (_disk.LastState == DiskState.Free && _free > 0)
+        {
+            (_free, _deletions) = (_free - (2 * MiB), _deletions + MiB);
+            _disk.OnApplied(MiB);
+        }
+
+        Assert.Equal((DiskState.Full, 18 * MiB), (_disk.LastState, _deletions));
+        Assert.True(_disk.CanDelete(_deletions));
+    }
+
+    [Fact]
+    public void Only_scarce_usable_space_is_announced_when_it_has_halved()
+    {
+        var announced = new List<long>();
+        _disk.UsableChanged = () => announced.Add(_disk.LastUsableBytes / MiB);
+
+        foreach (var usable in (long[])[4000, 300, 200, 130, 100, 70, 60])
+        {
+            _free = (usable + 8) * MiB;
+            Assert.Equal(usable * MiB, _disk.ReadUsableBytes());
+            Assert.Equal(usable < 256, _disk.IsUsableScarce);
+        }
+
+        Assert.Equal([200, 100, 60], announced);
     }
 
     [Fact]

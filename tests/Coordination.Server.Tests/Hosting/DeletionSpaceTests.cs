@@ -132,6 +132,20 @@ public sealed class DeletionSpaceTests
         await Eventually.Holds(() => disks.TryPutNamesAsync("b/"), disks.Describe);
     }
 
+    [Theory]
+    [InlineData(new[] { 48, 48, 48 })]
+    [InlineData(new[] { 512, 48 })]
+    [Trait("Tier", "Long")]
+    public async Task Concurrent_writes_leave_the_reserve_of_other_members(int[] megabytes)
+    {
+        await using var disks = await SmallDisks.StartAsync(megabytes);
+        await Task.WhenAll(Enumerable.Range(0, 16).Select(_ =>
+            Eventually.Holds(async () => !await disks.TryPutNamesAsync("a/"), options: new() { Pause = TimeSpan.Zero })));
+
+        // Besides 8 MiB, the disk must hold the names, and 1.25 times as much for their tombstones.
+        Assert.InRange(await disks.CountAsync("a/") * 10_000 * 2.25, 10 << 20, 40 << 20);
+    }
+
     [Fact]
     public async Task Every_member_refuses_a_partition_that_does_not_fit_on_the_disks()
     {

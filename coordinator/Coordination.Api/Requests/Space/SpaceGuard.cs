@@ -60,8 +60,7 @@ internal sealed partial class SpaceGuard(
         var began = time.GetTimestamp();
         while (true)
         {
-            // A member with a full disk leaves the writes to the majority.
-            var bytesMax = replica.Disk == DiskState.Free ? replica.UsableDiskBytes / DiskFactor : long.MaxValue;
+            var bytesMax = replica.WritableDiskBytes / DiskFactor;
 
             // Even a deletion needs space for its entry. One that the followers cannot store would block the compaction behind it.
             if (!replica.HasDiskSpace(bytes))
