@@ -70,7 +70,7 @@ static async Task<bool> RunAsync(ServerPrograms programs, CancellationToken toke
     Console.WriteLine($"\nOf {total.Requests} requests {(total.Failed == 0 ? "none" : total.Failed)} failed.");
     foreach (var reason in traffic.Reasons)
     {
-        await Console.Error.WriteLineAsync(reason);
+        await Console.Error.WriteLineAsync(reason, CancellationToken.None);
     }
 
     return total.Failed == 0;

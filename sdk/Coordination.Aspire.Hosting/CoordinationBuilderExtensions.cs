@@ -19,7 +19,7 @@ public static class CoordinationBuilderExtensions
     /// <param name="port">The port for clients; null for a free one.</param>
     /// <example><code>
     /// var coordination = builder.AddCoordinator("coordination");
-    /// builder.AddProject&lt;Projects.Orders&gt;("orders").WithReference(coordination).WaitFor(coordination);
+    /// builder.AddDotnetProject("orders", "../Orders").WithReference(coordination).WaitFor(coordination);
     /// </code></example>
     public static IResourceBuilder<CoordinatorResource> AddCoordinator(
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port = null)

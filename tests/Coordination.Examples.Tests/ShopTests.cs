@@ -1,6 +1,7 @@
 using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 using Aspire.Hosting.Testing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -21,7 +22,8 @@ public sealed class ShopTests
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(Limit);
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>(Arguments, limit.Token);
-        var shipping = builder.CreateResourceBuilder<ProjectResource>("shipping").WithEnvironment("SalesReport__Schedule", "00:00:01");
+        var shipping = builder.CreateResourceBuilder<DotnetProjectResource>("shipping")
+            .WithEnvironment("SalesReport__Schedule", "00:00:01");
         await using var application = await builder.BuildAsync(limit.Token);
         await application.StartAsync(limit.Token);
         await application.ResourceNotifications.WaitForResourceHealthyAsync("proxy", limit.Token);
@@ -70,7 +72,7 @@ public sealed class ShopTests
         await CommandServicesAsync(KnownResourceCommands.StopCommand);
 
         async Task CommandServicesAsync(string command) => Assert.All(
-            await Task.WhenAll(builder.Resources.OfType<ProjectResource>().Select(
+            await Task.WhenAll(builder.Resources.OfType<DotnetProjectResource>().Select(
                 service => application.ResourceCommands.ExecuteCommandAsync(service, command, limit.Token))),
             static result => Assert.True(result.Success));
 

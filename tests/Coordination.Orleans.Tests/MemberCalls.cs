@@ -68,6 +68,6 @@ internal sealed class MemberCalls(string socket) : IDisposable
             static answer => answer.StatusCode != HttpStatusCode.ServiceUnavailable);
         var text = await response.Content.ReadAsStringAsync(Stores.Token);
         Assert.True(response.IsSuccessStatusCode, text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 }

@@ -18,7 +18,7 @@ public sealed class InstallationTests(Release release)
         release.WriteResources("Net8");
         release.Write("AppHost/AppHost.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup><PackageReference Include="Coordination.Aspire.Hosting" Version="PACKAGE_VERSION" /></ItemGroup>
             </Project>
             """);
@@ -56,7 +56,7 @@ public sealed class InstallationTests(Release release)
         Assert.Equal(
             ".NET 8 is Healthy\norders says hello\nreport is done\nsilo Active\n",
             await release.RunAsync(Path.Combine(release.Folder, "Net8/bin/Debug/net8.0/Net8"), server.Url, $"{ReservedPorts.Next()}"));
-        AssertHasNativeLibrariesOfThisMachine("Shop/bin/Debug/net10.0");
+        AssertHasNativeLibrariesOfThisMachine("Shop/bin/Debug/net11.0");
         Assert.Empty(release.Libraries.Except(release.Installed, StringComparer.OrdinalIgnoreCase));
     }
 

@@ -74,7 +74,7 @@ public sealed class Release : IAsyncLifetime
 
     /// <summary>Runs an application that was built in the folder, and returns what it prints.</summary>
     public Task<string> RunApplicationAsync(string name, params string[] arguments) =>
-        RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{name}.dll", .. arguments]);
+        RunAsync("dotnet", [$"{name}/bin/Debug/net11.0/{name}.dll", .. arguments]);
 
     /// <summary>Writes a file into the folder, with the version of the packages.</summary>
     public void Write(string path, string text)

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 namespace Coordination.Programs;
 
 /// <summary>
-/// Looks up DNS records that .NET cannot, with the rules of the system's resolver: names are completed by the search list, and the next
+/// Looks up SRV and PTR records with the rules of the system's resolver: names are completed by the search list, and the next
 /// server is asked if one fails. Thread-safe.
 /// </summary>
 internal sealed class DnsLookup(DnsConfiguration configuration)

@@ -45,7 +45,7 @@ internal sealed class ServedSession(LocalPartition home, ClusterMembers members,
     }
 
     private static IEnumerable<SessionMember> ListServing(IEnumerable<ClusterMember> members) => members
-        .Where(static member => !member.IsLearner && member.EndpointUrls.Any())
+        .Where(static member => !member.IsLearner && member.EndpointUrls.Count > 0)
         .Select(static member => new SessionMember { Id = $"{member.Id:x}", ClientUrls = { member.EndpointUrls } });
 
     private bool HaveMembersChanged()

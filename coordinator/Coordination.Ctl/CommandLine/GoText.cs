@@ -42,7 +42,7 @@ internal static class GoText
         }
         else if (rune.Value == ' ' || IsPrintable(rune))
         {
-            quoted.Append(rune.ToString());
+            quoted.Append(rune);
         }
         else
         {

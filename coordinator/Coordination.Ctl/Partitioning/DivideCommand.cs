@@ -70,7 +70,8 @@ internal static class DivideCommand
             catch (Exception failure) when (failure is RpcException or CommandException)
             {
                 failures++;
-                await Console.Error.WriteLineAsync($"warning: the check failed, and is repeated: {ErrorText.Of(failure)}");
+                await Console.Error.WriteLineAsync(
+                    $"warning: the check failed, and is repeated: {ErrorText.Of(failure)}", CancellationToken.None);
             }
 
             await Task.Delay(every, stopping);
@@ -82,7 +83,7 @@ internal static class DivideCommand
         // Each check signs in again, because tokens expire.
         using var connection = invocation.ConnectToMembers(firstServer);
         var parsed = invocation.Parsed;
-        await Console.Error.WriteLineAsync($"Counting the writes for {parsed.Text("observe")} ...");
+        await Console.Error.WriteLineAsync($"Counting the writes for {parsed.Text("observe")} ...", CancellationToken.None);
         var proposals = await new Division(connection, parsed[0], parsed.Number("max-bytes"), parsed.Number("max-writes"), quiet)
             .ProposeAsync(parsed.Duration("observe"), stopping);
 
@@ -106,7 +107,8 @@ internal static class DivideCommand
         }
         else if (prefixes.Length + joined.Length > 0)
         {
-            await Console.Error.WriteLineAsync("Nothing was changed. --apply makes these changes; requests wait while their keys move.");
+            await Console.Error.WriteLineAsync(
+                "Nothing was changed. --apply makes these changes; requests wait while their keys move.", CancellationToken.None);
         }
     }
 
@@ -119,7 +121,8 @@ internal static class DivideCommand
             var created = await connection.CallAsync(
                 (server, call) => new Partitions.PartitionsClient(server.Calls).CreatePartitionAsync(request, call),
                 Timeout.InfiniteTimeSpan);
-            await Console.Error.WriteLineAsync($"Partition {created.Partition.Id} has the keys of '{prefix.ToStringUtf8()}'.");
+            await Console.Error.WriteLineAsync(
+                $"Partition {created.Partition.Id} has the keys of '{prefix.ToStringUtf8()}'.", CancellationToken.None);
         }
     }
 
@@ -132,7 +135,8 @@ internal static class DivideCommand
             var joined = await connection.CallAsync(
                 (server, call) => new Partitions.PartitionsClient(server.Calls).JoinPartitionAsync(request, call),
                 Timeout.InfiniteTimeSpan);
-            await Console.Error.WriteLineAsync($"Partition {joined.PartitionId} has the keys of partition {partition}.");
+            await Console.Error.WriteLineAsync(
+                $"Partition {joined.PartitionId} has the keys of partition {partition}.", CancellationToken.None);
         }
     }
 

@@ -205,7 +205,7 @@ internal sealed class Division(Connection connection, string parent, long bytesM
 
     private async Task<Load> ReadSizesAsync(PartitionLayout layout, uint partition, CancellationToken cancellationToken)
     {
-        await Console.Error.WriteLineAsync($"Reading the keys of partition {partition} ...");
+        await Console.Error.WriteLineAsync($"Reading the keys of partition {partition} ...", CancellationToken.None);
         var folders = new FolderLoad(_parent);
         long total = 0;
         foreach (var slice in layout.Slices.Where(slice => slice.Partition == partition))

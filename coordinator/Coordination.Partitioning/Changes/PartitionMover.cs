@@ -71,7 +71,7 @@ internal sealed partial class PartitionMover(
             _isStopping = true;
         }
 
-        await Task.WhenAny(Task.WhenAll(running), Task.Delay(StopTimeout, time)).ConfigureAwait(false);
+        await Task.WhenAll(running).WaitAsync(StopTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private Func<Task>? FindOwnStep(PartitionEntry entry) => entry.Stage switch

@@ -79,7 +79,16 @@ public sealed class SiloHost : IAsyncDisposable
     private async Task StopOrAbandonAsync()
     {
         var ended = Task.WhenAll(_stopping.CancelAsync(), _running);
-        await Task.WhenAny(ended, Task.Delay(_node.Options.StopTimeout + _node.Options.KillTimeout, _node.Time)).Unwrap();
+        if (await EndsWithinAsync(ended, _node.Options.StopTimeout + _node.Options.KillTimeout))
+        {
+            await ended;
+        }
+    }
+
+    private async Task<bool> EndsWithinAsync(Task task, TimeSpan limit)
+    {
+        await task.WaitAsync(limit, _node.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
     }
 
     [SuppressMessage(
@@ -192,9 +201,7 @@ public sealed class SiloHost : IAsyncDisposable
     private async Task EndAsync(SiloInstance instance, bool inGoodOrder)
     {
         var patience = _node.Options.KillTimeout + (inGoodOrder ? _node.Options.StopTimeout : TimeSpan.Zero);
-        var end = StopAndDisposeAsync(instance, inGoodOrder);
-        await Task.WhenAny(end, Task.Delay(patience, _node.Time));
-        if (!end.IsCompleted)
+        if (!await EndsWithinAsync(StopAndDisposeAsync(instance, inGoodOrder), patience))
         {
             _log.LeftBehind(LevelOfBadEnd, instance.Address, patience);
         }

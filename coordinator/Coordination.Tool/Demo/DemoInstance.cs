@@ -60,7 +60,8 @@ internal static class DemoInstance
     {
         await leadership.WriteAsync([Operation.Put(LeaderKey, id)], token);
         var kill = OperatingSystem.IsWindows() ? "taskkill /F /PID" : "kill -9";
-        await Console.Out.WriteLineAsync($"demo: {id} is the leader. To watch a failover, run: {kill} {Environment.ProcessId}");
+        await Console.Out.WriteLineAsync(
+            $"demo: {id} is the leader. To watch a failover, run: {kill} {Environment.ProcessId}", CancellationToken.None);
         await Task.Delay(Timeout.Infinite, token);
     }
 }

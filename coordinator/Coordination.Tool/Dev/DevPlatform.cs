@@ -51,7 +51,7 @@ internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
             platform._grants = options.RunsDemo ? null : new GrantReporter(node);
             var proxyUrl = await platform.StartProxyAsync(stopping);
             var isConsoleReady = options.Node.HasConsole && ConsoleEndpoint.Prepare();
-            await Console.Out.WriteLineAsync(DevBanner.Write(node, proxyUrl, options, isConsoleReady));
+            await Console.Out.WriteLineAsync(DevBanner.Write(node, proxyUrl, options, isConsoleReady), CancellationToken.None);
             platform._demo = options.RunsDemo ? new DemoSupervisor(node.ClientUrl, proxyUrl) : null;
             return platform;
         }

@@ -139,10 +139,11 @@ public struct MessageBatchReader
     /// <summary>The log of a quiet partition would otherwise keep whole batches of a busy one in memory.</summary>
     private static void CopyData(Span<Entry> entries, Memory<byte> free)
     {
-        foreach (ref var entry in entries)
+        for (var i = 0; i < entries.Length; i++)
         {
+            var entry = entries[i];
             entry.Data.CopyTo(free);
-            entry = new Entry(entry.Term, entry.Index, entry.Kind, free[..entry.Data.Length]);
+            entries[i] = new Entry(entry.Term, entry.Index, entry.Kind, free[..entry.Data.Length]);
             free = free[entry.Data.Length..];
         }
     }

@@ -1,5 +1,6 @@
 // A shop as an Aspire application: three services, the coordinator in which they are registered, and the proxy for customers.
 // usage: dotnet run --project examples/Shop/Shop.AppHost
+using Aspire.Hosting.Dotnet;
 using Shop.AppHost;
 
 var builder = DistributedApplication.CreateBuilder(args);
@@ -7,11 +8,11 @@ var builder = DistributedApplication.CreateBuilder(args);
 var coordination = builder.AddCoordinator("coordination");
 builder.AddCoordinationProxy("proxy", coordination, port: 8080);
 
-IResourceBuilder<ProjectResource>[] services =
+IResourceBuilder<DotnetProjectResource>[] services =
 [
-    builder.AddProject<Projects.Shop_Catalogue>("catalogue"),
-    builder.AddProject<Projects.Shop_Orders>("orders"),
-    builder.AddProject<Projects.Shop_Shipping>("shipping").WithReplicas(2),
+    builder.AddDotnetProject("catalogue", "../Shop.Catalogue"),
+    builder.AddDotnetProject("orders", "../Shop.Orders"),
+    builder.AddDotnetProject("shipping", "../Shop.Shipping").WithReplicas(2),
 ];
 foreach (var service in services)
 {

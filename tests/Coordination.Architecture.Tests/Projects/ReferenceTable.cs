@@ -404,7 +404,7 @@ internal static class ReferenceTable
                 "Shop.Catalogue", "Shop.Orders", "Shop.Shipping", "Coordination.Aspire.Hosting", "Coordination.Server",
                 "Coordination.Proxy",
             ],
-            []),
+            ["Aspire."]),
         ["Shop.Catalogue"] = new("examples", [.. ForAspire, "Coordination.AspNetCore", "Coordination.Configuration"], []),
         ["Shop.Orders"] = new("examples", ForAspire, ["Microsoft.Extensions.Http.Resilience"]),
         ["Shop.Shipping"] = new("examples", ForAspire, []),

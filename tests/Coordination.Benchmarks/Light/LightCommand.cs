@@ -35,15 +35,16 @@ internal static class LightCommand
                 new("etcd", EtcdProgram.Locate("etcd")),
                 new("coordinator", Path.GetFullPath(arguments[0])),
             ];
-            await Console.Error.WriteLineAsync("measuring a single node of each server at rest");
+            await Console.Error.WriteLineAsync("measuring a single node of each server at rest", CancellationToken.None);
             await MeasureSingleNodesAsync(servers, cancellation);
             foreach (var server in servers)
             {
-                await Console.Error.WriteLineAsync($"measuring puts to {server.Name}");
+                await Console.Error.WriteLineAsync($"measuring puts to {server.Name}", CancellationToken.None);
                 MeasurePuts(server, cancellation);
             }
 
-            await Console.Error.WriteLineAsync($"measuring an API server's load, {seconds} seconds for each server");
+            await Console.Error.WriteLineAsync(
+                $"measuring an API server's load, {seconds} seconds for each server", CancellationToken.None);
             await MeasureApiServerLoadAsync(servers, seconds, cancellation);
             Write(servers[0].Figures, servers[1].Figures);
         });

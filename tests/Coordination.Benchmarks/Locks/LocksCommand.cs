@@ -55,7 +55,7 @@ internal static class LocksCommand
 
         foreach (var row in rows)
         {
-            await Console.Error.WriteLineAsync($"measuring {row.Name}");
+            await Console.Error.WriteLineAsync($"measuring {row.Name}", CancellationToken.None);
             foreach (var contender in contenders)
             {
                 await contender.WarmUpAsync(row, cancellation);

@@ -48,7 +48,7 @@ internal static class SessionsCommand
 
         async Task<(long Bytes, int Threads)> GrowAsync(int count)
         {
-            await Console.Error.WriteLineAsync($"opening {count} sessions");
+            await Console.Error.WriteLineAsync($"opening {count} sessions", CancellationToken.None);
             foreach (var group in Enumerable.Range(0, count).Chunk(OpenedTogether))
             {
                 beats.AddRange(await Task.WhenAll(group.Select(_ => OpenAsync())));

@@ -45,7 +45,7 @@ internal static class OutageCommand
                     var seen = await measured.RunAsync(fault);
                     outages.AddRange(seen);
                     var lasted = string.Join(" and ", seen.Select(static outage => $"{outage.Longest.TotalMilliseconds:0} ms"));
-                    await Console.Error.WriteLineAsync($"{fault} {name} {round}: {lasted}");
+                    await Console.Error.WriteLineAsync($"{fault} {name} {round}: {lasted}", CancellationToken.None);
                 }
 
                 Write(fault, name, options.Rounds, outages);

@@ -70,7 +70,7 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         List<ProxyFigures> figures = [];
         foreach (var proxy in proxies)
         {
-            await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}");
+            await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}", CancellationToken.None);
             figures.Add(new ProxyFigures(proxy.Name, await proxy.RestartAsync(paths[^1], cancellation), proxy.ReadUsage().PrivateBytes));
             await WarmUpAsync(proxy, paths, cancellation);
         }

@@ -33,7 +33,7 @@ internal static class RecipesCommand
             List<IReadOnlyList<RecipeFigure>> measured = [];
             foreach (var (name, program) in servers)
             {
-                await Console.Error.WriteLineAsync($"measuring {name}");
+                await Console.Error.WriteLineAsync($"measuring {name}", CancellationToken.None);
                 measured.Add(await MeasureAsync(name, program, TimeSpan.FromSeconds(seconds), instances, cancellation));
             }
 

@@ -44,7 +44,7 @@ internal static class ShopCommand
                 await Interval.PassAsync(Pause, cancellation);
                 await restart();
                 await Console.Error.WriteLineAsync($"{(kills ? "killed" : "stopped")} {name}: {customers.Failures.Count} failed requests, "
-                    + $"{await queue.GetLengthAsync(cancellation)} orders in the queue");
+                    + $"{await queue.GetLengthAsync(cancellation)} orders in the queue", CancellationToken.None);
             }
         }
 

@@ -31,7 +31,7 @@ internal static class SilosCommand
             var names = new Regex(arguments.ElementAtOrDefault(2) ?? string.Empty);
             foreach (var store in SiloStore.All(redis, Path.GetFullPath(arguments[0])).Where(store => names.IsMatch(store.Name)))
             {
-                await Console.Error.WriteLineAsync($"measuring {store.Name}");
+                await Console.Error.WriteLineAsync($"measuring {store.Name}", CancellationToken.None);
                 await using var cluster = await SiloCluster.StartAsync(store, cancellation);
                 measured.Add((store.Name, await SiloFigures.MeasureAsync(cluster, TimeSpan.FromSeconds(seconds), cancellation)));
             }

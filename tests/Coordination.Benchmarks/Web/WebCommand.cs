@@ -38,7 +38,7 @@ internal static class WebCommand
     private static async Task<List<(string Name, string Figure)>> MeasureAsync(
         WebStore store, TimeSpan duration, CancellationToken cancellation)
     {
-        await Console.Error.WriteLineAsync($"measuring {store.Name}");
+        await Console.Error.WriteLineAsync($"measuring {store.Name}", CancellationToken.None);
         var folder = Directory.CreateTempSubdirectory("web-");
         try
         {

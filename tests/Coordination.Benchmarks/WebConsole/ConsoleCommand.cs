@@ -58,7 +58,8 @@ internal static class ConsoleCommand
             }
 
             await Console.Error.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"filled the store in {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s"));
+                CultureInfo.InvariantCulture, $"filled the store in {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s"),
+                CancellationToken.None);
             cluster.Settle(cancellation);
             Console.WriteLine(MachineDescription.Read());
             Console.WriteLine();

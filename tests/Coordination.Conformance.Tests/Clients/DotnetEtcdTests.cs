@@ -85,8 +85,10 @@ public sealed class DotnetEtcdTests(Servers servers) : IClassFixture<Servers>
     {
         var session = await servers.Open(target);
         using var client = Connect(session);
+#pragma warning disable CS0618 // Programs still call this overload, for which the server grants the lease.
         var held = await client.LockAsync(session.Prefix + "lock", cancellationToken: Token);
         var waiting = client.LockAsync(session.Prefix + "lock", cancellationToken: Token);
+#pragma warning restore CS0618
 
         await client.UnlockAsync(held.Key.ToStringUtf8(), cancellationToken: Token);
 

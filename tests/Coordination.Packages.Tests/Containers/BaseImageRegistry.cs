@@ -53,7 +53,7 @@ internal sealed class BaseImageRegistry : IAsyncDisposable
     }
 
     /// <summary>Gets the name of the image. The SDK uses HTTP only for localhost.</summary>
-    public string Image => $"localhost:{new Uri(_host.Urls.Single()).Port}/aspnet:10.0";
+    public string Image => $"localhost:{new Uri(_host.Urls.Single()).Port}/aspnet:11.0";
 
     public static async Task<BaseImageRegistry> StartAsync(CancellationToken cancellationToken)
     {

@@ -85,7 +85,7 @@ internal sealed class NodeProgram : IAsyncDisposable
     public Uri ClientUrl()
     {
         var line = Errors.Split('\n').Single(text => text.Contains(ReadyText, StringComparison.Ordinal));
-        return new Uri(System.Text.Json.JsonDocument.Parse(line).RootElement.GetProperty("Urls").GetString()!);
+        return new Uri(System.Text.Json.JsonElement.Parse(line).GetProperty("Urls").GetString()!);
     }
 
     public void Interrupt() => Signal("INT");

@@ -82,7 +82,7 @@ public sealed class HttpEndpointTests : IAsyncLifetime
         (var status, var text) = await GetAsync("/debug/vars");
 
         Assert.Equal(HttpStatusCode.OK, status);
-        var variables = JsonDocument.Parse(text).RootElement;
+        var variables = JsonElement.Parse(text);
         Assert.Equal(0, variables.GetProperty("cmdline").GetArrayLength());
         Assert.True(variables.GetProperty("memstats").GetProperty("HeapAlloc").GetInt64() > 0);
         var raft = variables.GetProperty("raft.status");

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 
 namespace Coordination.Programs;
 
@@ -8,6 +9,9 @@ internal static class DnsMessage
     public const ushort IsResponse = 0x8000;
     public const ushort IsTruncated = 0x0200;
     public const ushort Internet = 1;
+
+    /// <summary>The result of a query with an unknown version of EDNS (RFC 6891, section 9).</summary>
+    public const DnsResponseCode BadVersion = (DnsResponseCode)16;
 
     /// <summary>Type, class, time to live and data length.</summary>
     public const int RecordFieldsSize = 10;

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Coordination.Programs;
 
 /// <summary>A query. It refers to the bytes of the client's message.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using static Coordination.Programs.DnsMessage;
 
 namespace Coordination.Programs;
@@ -66,7 +67,7 @@ internal static class DnsQueryReader
             HasExtensions = extensions is not null,
             ReplySizeMax = Math.Max((int)(extensions?.Size ?? 0), ReplySizeMin),
             WantsSignatures = ((extensions?.Flags ?? 0) & WantsSignatures) != 0,
-            Error = ((extensions?.Flags ?? 0) & VersionMask) != 0 ? DnsResponseCode.BadVersion : DnsResponseCode.NoError,
+            Error = ((extensions?.Flags ?? 0) & VersionMask) != 0 ? BadVersion : DnsResponseCode.NoError,
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using static Coordination.Programs.DnsMessage;
 
 namespace Coordination.Programs;

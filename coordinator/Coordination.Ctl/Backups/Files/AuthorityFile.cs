@@ -20,7 +20,8 @@ internal static class AuthorityFile
         {
             await Console.Error.WriteLineAsync(
                 "warning: this backup lacks the cluster's CA, so its restore would lock out all applications and proxies. "
-                + (archive.IsEncrypted ? "Upgrade the members." : "The CA is saved only encrypted: add --encryption-key-file."));
+                + (archive.IsEncrypted ? "Upgrade the members." : "The CA is saved only encrypted: add --encryption-key-file."),
+                CancellationToken.None);
             return null;
         }
 

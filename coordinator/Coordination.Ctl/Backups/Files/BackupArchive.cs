@@ -119,7 +119,8 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"warning: the list of {Address} will not show the gap: {failure.Message}");
+            await Console.Error.WriteLineAsync(
+                $"warning: the list of {Address} will not show the gap: {failure.Message}", CancellationToken.None);
         }
     }
 

@@ -179,7 +179,7 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"warning: old backups were not deleted: {failure.Message}");
+            await Console.Error.WriteLineAsync($"warning: old backups were not deleted: {failure.Message}", CancellationToken.None);
         }
 
         return deleted;

@@ -69,7 +69,8 @@ internal sealed class BackupWorker(
             catch (Exception failure) when (!stopping.IsCancellationRequested && IsExpected(failure))
             {
                 _otherFailures++;
-                await Console.Error.WriteLineAsync($"warning: this process is not the worker: {ErrorText.Of(failure)}");
+                await Console.Error.WriteLineAsync(
+                    $"warning: this process is not the worker: {ErrorText.Of(failure)}", CancellationToken.None);
             }
 
             // A process that can save changes waits only for the attempts of the other candidates.
@@ -204,7 +205,7 @@ internal sealed class BackupWorker(
         AdvanceBackup();
         await BackupStateKey.TryChangeAsync(Connect, state => state with { Failure = gap });
         await archive.NoteGapAsync(position.File.Backup, gap, cancellationToken);
-        await Console.Error.WriteLineAsync($"warning: {gap.Error}");
+        await Console.Error.WriteLineAsync($"warning: {gap.Error}", CancellationToken.None);
     }
 
     private async Task<BackupFailure> OnFailedAsync(string error)

@@ -75,7 +75,7 @@ internal sealed class OriginCheck(BackupArchive archive, Func<Connection> connec
             }
             catch (CommandException damage)
             {
-                await Console.Error.WriteLineAsync($"warning: {damage.Message}");
+                await Console.Error.WriteLineAsync($"warning: {damage.Message}", CancellationToken.None);
             }
         }
 

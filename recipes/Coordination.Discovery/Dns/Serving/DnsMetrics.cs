@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 
 namespace Coordination.Discovery;
 
@@ -25,7 +26,7 @@ internal sealed class DnsMetrics
         "DNS replies by their code. 'forwarded' came from a resolver, and 'limited' exceeded the rate limit.");
 
     public void OnReply(DnsResponseCode code) =>
-        _replies.Add(1, code == DnsResponseCode.BadVersion ? BadVersion : Results[(int)code]);
+        _replies.Add(1, code == DnsMessage.BadVersion ? BadVersion : Results[(int)code]);
 
     public void OnLimited() => _replies.Add(1, Limited);
 

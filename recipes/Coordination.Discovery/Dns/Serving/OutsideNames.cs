@@ -113,6 +113,6 @@ internal sealed class OutsideNames(DnsOptions options, Func<string, IPAddress[]>
 
     private static bool Answers(ReadOnlySpan<byte> response, byte[] question) =>
         response.Length >= DnsQuery.HeaderSize + question.Length && (response[FlagsOffset] & IsResponse) != 0
-        && (DnsResponseCode)(response[CodeOffset] & CodeMask) is DnsResponseCode.NoError or DnsResponseCode.NoSuchName
+        && (DnsResponseCode)(response[CodeOffset] & CodeMask) is DnsResponseCode.NoError or DnsResponseCode.NxDomain
         && DnsName.AreSame(response.Slice(DnsQuery.HeaderSize, question.Length), question);
 }

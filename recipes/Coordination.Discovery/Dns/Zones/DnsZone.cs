@@ -101,7 +101,7 @@ internal sealed class DnsZone
         }
 
         reply.IsOwn = true;
-        reply.Code = exists.Value ? DnsResponseCode.NoError : DnsResponseCode.NoSuchName;
+        reply.Code = exists.Value ? DnsResponseCode.NoError : DnsResponseCode.NxDomain;
         if (!reply.HasAnswers)
         {
             Span<byte> owner = stackalloc byte[2];
