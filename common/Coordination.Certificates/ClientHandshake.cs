@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
@@ -40,9 +41,10 @@ internal static class ClientHandshake
             await stream.AuthenticateAsClientAsync(CopyFor(options, host, protocol), cancellationToken).ConfigureAwait(false);
             return stream;
         }
-        catch
+        catch (Exception failure)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
+            ThrowIfRejected(failure);
             throw;
         }
     }
@@ -56,41 +58,28 @@ internal static class ClientHandshake
             stream.AuthenticateAsClient(CopyFor(options, host, protocol));
             return stream;
         }
-        catch
+        catch (Exception failure)
         {
             stream.Dispose();
+            ThrowIfRejected(failure);
             throw;
         }
     }
 
-    /// <summary>Returns options with the same values. A test compares all properties.</summary>
-    internal static SslClientAuthenticationOptions Copy(SslClientAuthenticationOptions options)
-    {
-        var copy = new SslClientAuthenticationOptions
-        {
-            AllowRenegotiation = options.AllowRenegotiation,
-            AllowTlsResume = options.AllowTlsResume,
-            ApplicationProtocols = options.ApplicationProtocols,
-            CertificateChainPolicy = options.CertificateChainPolicy,
-            CertificateRevocationCheckMode = options.CertificateRevocationCheckMode,
-            CipherSuitesPolicy = options.CipherSuitesPolicy,
-            ClientCertificateContext = options.ClientCertificateContext,
-            ClientCertificates = options.ClientCertificates,
-            EnabledSslProtocols = options.EnabledSslProtocols,
-            EncryptionPolicy = options.EncryptionPolicy,
-            LocalCertificateSelectionCallback = options.LocalCertificateSelectionCallback,
-            RemoteCertificateValidationCallback = options.RemoteCertificateValidationCallback,
-            TargetHost = options.TargetHost,
-        };
-#if NET10_0_OR_GREATER
-        if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
-        {
-            copy.AllowRsaPkcs1Padding = options.AllowRsaPkcs1Padding;
-            copy.AllowRsaPssPadding = options.AllowRsaPssPadding;
-        }
-#endif
+    /// <summary>Returns options with the same values, including those that are newer than the framework of this build.</summary>
+    internal static SslClientAuthenticationOptions Copy(SslClientAuthenticationOptions options) =>
+        (SslClientAuthenticationOptions)CloneFields(options);
 
-        return copy;
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+    private static extern object CloneFields(object original);
+
+    /// <summary>.NET 11 wraps the reason for rejecting a certificate in a general exception, whose message callers would report.</summary>
+    private static void ThrowIfRejected(Exception failure)
+    {
+        if (failure is AuthenticationException { InnerException: AuthenticationException reason })
+        {
+            throw reason;
+        }
     }
 
     private static SslClientAuthenticationOptions CopyFor(

@@ -99,7 +99,7 @@ public sealed class RequestOptionsTests : IAsyncLifetime
     {
         var verified = await CheckAsync(check, "check.host=shop.test");
         Assert.Equal(InstanceHealth.Critical, verified.Health);
-        Assert.StartsWith("TLS: ", verified.Text, StringComparison.Ordinal);
+        Assert.StartsWith("TLS: The remote certificate is invalid", verified.Text, StringComparison.Ordinal);
         Assert.Empty(_requests);
 
         Assert.Equal(text, (await CheckAsync(check, "check.host=shop.test", "check.verify=false")).Text);

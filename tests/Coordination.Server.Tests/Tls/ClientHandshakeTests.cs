@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Reflection;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -95,9 +96,19 @@ public sealed class ClientHandshakeTests
 
     private static async Task<string> FindProblemAsync(SecuredPort port, string authorities, string host)
     {
-        await using var connection = await RawConnection.ConnectAsync(port.Host.EndPoint);
         var options = ClientHandshake.CreateOptions(PemFiles.ReadAuthorities(authorities), own: null);
-        options.TargetHost = host;
-        return (await Assert.ThrowsAsync<AuthenticationException>(() => connection.SecureAsync(options))).Message;
+        var failure = await Assert.ThrowsAsync<AuthenticationException>(
+            async () => await ClientHandshake.SecureAsync(await ConnectAsync(), options, host, SslApplicationProtocol.Http2, Stop));
+        var blocking = await Assert.ThrowsAsync<AuthenticationException>(
+            async () => ClientHandshake.Secure(await ConnectAsync(), options, host, SslApplicationProtocol.Http2));
+        Assert.Equal(failure.Message, blocking.Message);
+        return failure.Message;
+
+        async Task<Stream> ConnectAsync()
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(port.Host.EndPoint, Stop);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
     }
 }

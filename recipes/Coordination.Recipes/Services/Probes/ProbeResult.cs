@@ -22,7 +22,8 @@ internal readonly record struct ProbeResult(InstanceHealth? Health, string Text,
     {
         SocketException { SocketErrorCode: var code } => new(
             InstanceHealth.Critical, failure.Message, IsSilent: code is not (SocketError.ConnectionRefused or SocketError.ConnectionReset)),
-        AuthenticationException => new(InstanceHealth.Critical, $"TLS: {failure.Message.Replace(';', ',')}"),
+        AuthenticationException { InnerException: not AuthenticationException } =>
+            new(InstanceHealth.Critical, $"TLS: {failure.Message.Replace(';', ',')}"),
         { InnerException: { } cause } => Failed(cause),
         _ => new(InstanceHealth.Critical, "no HTTP response"),
     };
