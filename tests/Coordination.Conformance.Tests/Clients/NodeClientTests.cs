@@ -22,7 +22,9 @@ public sealed class NodeClientTests(Servers servers) : IClassFixture<Servers>
         var node = await DebianPackage.Require("nodejs", command: "node", cancellationToken);
         await NodeModules.Install(Folder, cancellationToken);
         var session = await servers.Open(target);
-        var endpoint = session.Ports.ClientUrl.GetLeftPart(UriPartial.Authority);
+
+        // Its gRPC library sends the host as the server's name for TLS, and Node rejects an IP address there.
+        var endpoint = new UriBuilder(session.Ports.ClientUrl) { Host = "localhost" }.Uri.GetLeftPart(UriPartial.Authority);
 
         string[] access = session.Member.Users is null ? [] : [SignedInUsers.User, SignedInUsers.Password, TlsFiles.AuthorityFile];
 

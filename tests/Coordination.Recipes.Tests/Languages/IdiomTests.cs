@@ -69,9 +69,10 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [Fact]
     public async Task An_ESM_bundle_loads_the_package()
     {
-        var esbuild = await DebianPackage.Require("esbuild", command: "esbuild", Cancelled);
+        await ClientPackages.PrepareFrameworksAsync();
 
-        await ClientPackages.RunAsync(esbuild, "idioms.mjs", "--bundle", "--platform=node", "--format=esm", "--outfile=bundle.mjs");
+        await ClientPackages.RunAsync(
+            "npx", "--no", "--", "esbuild", "idioms.mjs", "--bundle", "--platform=node", "--format=esm", "--outfile=bundle.mjs");
 
         Assert.Equal("", (await ClientPackages.RunAsync("node", "bundle.mjs", "loss", Endpoints)).Errors);
     }

@@ -63,8 +63,7 @@ export class Holds {
 
     // An empty event loop proves that no work runs, but only the second time: work can await this call, or start in `beforeExit`.
     // It proves nothing about a child after `unref`.
-    let onEmpty!: () => void;
-    const empty = new Promise<void>((resolve) => (onEmpty = resolve));
+    const { promise: empty, resolve: onEmpty } = Promise.withResolvers<void>();
     const releaseAll = () => this.#locks.forEach((lock) => lock.jobs.hasUntrackedChildren || void lock.release());
     const resume = () => {
       onEmpty();

@@ -30,14 +30,9 @@ export const connected = async () => (await once(server, "connection"))[0].resum
 export const runProgram = (program) =>
   promisify(execFile)(process.execPath, ["--input-type=module", "-e", `import { Client } from "coordination-client"; ${program}`]);
 
-/** Like `await using`, which Node 20 lacks. */
 export async function using(lock, work) {
-  const dispose = lock[Symbol.asyncDispose];
-  try {
-    return await work(lock);
-  } finally {
-    await dispose.call(lock);
-  }
+  await using held = lock;
+  return await work(held);
 }
 
 // As in a service, the event loop is never empty.
