@@ -12,9 +12,13 @@ if [ ! -d "$folder/server" ]; then
     mkdir -p "$folder/source"
     git archive "$commit" | tar --extract --directory "$folder/source"
 
-    # Trimming only makes the console smaller.
-    for project in coordinator/Coordination.Server tests/Coordination.Orleans.SiloHost; do
-        dotnet build "$folder/source/$project" --configuration Release --property:PublishTrimmed=false --nologo --verbosity quiet >&2
+    # Today's SDK builds the release, and has warnings that it did not know. The programs contain their own runtime, from NuGet.
+    # The host builds the server without one, so it comes first. Trimming only makes the console smaller.
+    rm "$folder/source/global.json"
+    for project in tests/Coordination.Orleans.SiloHost coordinator/Coordination.Server; do
+        dotnet build "$folder/source/$project" --configuration Release --self-contained --nologo --verbosity quiet \
+            --property:PublishTrimmed=false,RunAnalyzers=false,TreatWarningsAsErrors=false \
+            --property:ValidateExecutableReferencesMatchSelfContained=false >&2
     done
     rm -rf "$folder/silo-host"
     mv "$folder/source/artifacts/bin/Coordination.Orleans.SiloHost/release" "$folder/silo-host"
