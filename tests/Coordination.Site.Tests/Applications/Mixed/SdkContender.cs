@@ -63,7 +63,11 @@ internal sealed class SdkContender : IContender
 
     private sealed class ReleaseContext(string folder) : AssemblyLoadContext("Previous")
     {
+        /// <summary>The folder also has that release's runtime, but a process can have only one.</summary>
         protected override Assembly? Load(AssemblyName assemblyName) =>
-            Path.Combine(folder, $"{assemblyName.Name}.dll") is var file && File.Exists(file) ? LoadFromAssemblyPath(file) : null;
+            assemblyName.Name!.Split('.')[0] is not ("System" or "Microsoft" or "netstandard" or "mscorlib")
+            && Path.Combine(folder, $"{assemblyName.Name}.dll") is var file && File.Exists(file)
+                ? LoadFromAssemblyPath(file)
+                : null;
     }
 }
