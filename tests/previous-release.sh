@@ -12,8 +12,8 @@ if [ ! -d "$folder/server" ]; then
     mkdir -p "$folder/source"
     git archive "$commit" | tar --extract --directory "$folder/source"
 
-    # Today's SDK builds the release, and has warnings that it did not know. The programs contain their own runtime, from NuGet.
-    # The host builds the server without one, so it comes first. Trimming only makes the console smaller.
+    # The current SDK has new warnings, so they must not fail the build. The programs are self-contained, because they need an older .NET.
+    # Build the server last: the host's build would overwrite it without a runtime. Trimming only makes the console smaller.
     rm "$folder/source/global.json"
     for project in tests/Coordination.Orleans.SiloHost coordinator/Coordination.Server; do
         dotnet build "$folder/source/$project" --configuration Release --self-contained --nologo --verbosity quiet \

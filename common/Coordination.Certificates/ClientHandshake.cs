@@ -66,14 +66,14 @@ internal static class ClientHandshake
         }
     }
 
-    /// <summary>Returns options with the same values, including those that are newer than the framework of this build.</summary>
+    /// <summary>Copies all options, including those that later releases of .NET add.</summary>
     internal static SslClientAuthenticationOptions Copy(SslClientAuthenticationOptions options) =>
         (SslClientAuthenticationOptions)CloneFields(options);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     private static extern object CloneFields(object original);
 
-    /// <summary>.NET 11 wraps the reason for rejecting a certificate in a general exception, whose message callers would report.</summary>
+    /// <summary>Throws the reason for a rejected certificate. .NET 11 hides it in an inner exception.</summary>
     private static void ThrowIfRejected(Exception failure)
     {
         if (failure is AuthenticationException { InnerException: AuthenticationException reason })

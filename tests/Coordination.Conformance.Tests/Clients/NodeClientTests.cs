@@ -23,7 +23,7 @@ public sealed class NodeClientTests(Servers servers) : IClassFixture<Servers>
         await NodeModules.Install(Folder, cancellationToken);
         var session = await servers.Open(target);
 
-        // Its gRPC library sends the host as the server's name for TLS, and Node rejects an IP address there.
+        // etcd3 uses the host as the TLS server name. Node does not allow an IP address as that name.
         var endpoint = new UriBuilder(session.Ports.ClientUrl) { Host = "localhost" }.Uri.GetLeftPart(UriPartial.Authority);
 
         string[] access = session.Member.Users is null ? [] : [SignedInUsers.User, SignedInUsers.Password, TlsFiles.AuthorityFile];

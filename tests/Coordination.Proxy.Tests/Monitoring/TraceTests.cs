@@ -127,7 +127,7 @@ public sealed class TraceTests(TracedProxy shared) : IClassFixture<TracedProxy>
         await Get(proxy.Url, "/shared/", Headers);
         await SpansOf(_trace, 2, collector);
 
-        // The flag 01 means sampled. The flag 02 means that the trace's id is random, which the proxy knows only of its own.
+        // Flag 01 means sampled. Flag 02 marks a random trace id, and is set when the proxy starts the trace.
         Assert.Equal(["02", "01"], _received.Select(headers => headers.TraceParent.ToString()[^2..]));
         Assert.All(collector.Spans, span => Assert.Equal(_trace, span.Trace));
     }

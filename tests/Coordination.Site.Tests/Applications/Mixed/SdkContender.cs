@@ -63,7 +63,7 @@ internal sealed class SdkContender : IContender
 
     private sealed class ReleaseContext(string folder) : AssemblyLoadContext("Previous")
     {
-        /// <summary>The folder also has that release's runtime, but a process can have only one.</summary>
+        /// <summary>Skips the .NET runtime in the folder, because its types would conflict with those of this process.</summary>
         protected override Assembly? Load(AssemblyName assemblyName) =>
             assemblyName.Name!.Split('.')[0] is not ("System" or "Microsoft" or "netstandard" or "mscorlib")
             && Path.Combine(folder, $"{assemblyName.Name}.dll") is var file && File.Exists(file)
