@@ -173,7 +173,9 @@ public sealed class FaultyCluster : IAsyncDisposable
                 }
                 catch (RpcException error) when (!member.IsRunning)
                 {
-                    throw new TimeoutException($"{member.Name} has ended, and does not {what}: {error.Status}\n{DescribeOutput()}");
+                    // Its last lines come first, because the summary of a run shows only the start of a message.
+                    var last = string.Join('\n', member.Output.Split('\n').TakeLast(5));
+                    throw new TimeoutException($"{member.Name} has ended, and does not {what}: {error.Status}\n{last}\n{DescribeOutput()}");
                 }
             },
             response => until?.Invoke(response) ?? true, () => $"{member.Name} does not {what}.\n{DescribeOutput()}", Recovery);
