@@ -129,13 +129,22 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
     /// <summary>Adds a member to the running cluster with a request to an existing member, and starts it.</summary>
     public async Task<ulong> JoinAsync(string name, string asked, bool isLearner = false)
     {
-        _members[name] = [new Uri($"http://127.0.0.1:{ReservedPorts.Next()}")];
-        var cluster = new Protocol.Etcd.Cluster.ClusterClient(Channel(asked));
-        var request = new MemberAddRequest { PeerURLs = { PeerUrl(name).OriginalString }, IsLearner = isLearner };
-        var id = (await cluster.MemberAddAsync(request, cancellationToken: TestContext.Current.CancellationToken)).Member.ID;
-        await StartAsync(name, InitialClusterState.Existing);
+        _members.Remove(name);
+        var id = await AddAsync(name, asked, isLearner);
+        await StartAddedAsync(name);
         return id;
     }
+
+    /// <summary>Adds a member without starting it. A name that was used before keeps its peer URL.</summary>
+    public async Task<ulong> AddAsync(string name, string asked, bool isLearner = false)
+    {
+        _members.TryAdd(name, [new Uri($"http://127.0.0.1:{ReservedPorts.Next()}")]);
+        var cluster = new Protocol.Etcd.Cluster.ClusterClient(Channel(asked));
+        var request = new MemberAddRequest { PeerURLs = { PeerUrl(name).OriginalString }, IsLearner = isLearner };
+        return (await cluster.MemberAddAsync(request, cancellationToken: TestContext.Current.CancellationToken)).Member.ID;
+    }
+
+    public Task StartAddedAsync(string name) => StartAsync(name, InitialClusterState.Existing);
 
     /// <summary>Removes a member from the running cluster with a request to another member.</summary>
     public async Task RemoveAsync(string name, string asked) => await new Protocol.Etcd.Cluster.ClusterClient(Channel(asked))

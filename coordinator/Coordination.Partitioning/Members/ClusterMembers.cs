@@ -73,6 +73,9 @@ internal sealed partial class ClusterMembers(
     /// <summary>How long a change waits for members that start at the same time. It has to end before the client's timeout.</summary>
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long a request of another member waits for the leader. That member's first timeout is one second.</summary>
+    private static readonly TimeSpan CatchUpMax = TimeSpan.FromMilliseconds(500);
+
     private volatile ClusterMetadata? _metadata;
     private volatile Snapshot _last = new(-1, []);
 
@@ -126,6 +129,20 @@ internal sealed partial class ClusterMembers(
 
     /// <summary>Connects the list to the cluster's metadata once the store is open.</summary>
     public void Attach(ClusterMetadata metadata) => _metadata = metadata;
+
+    /// <summary>Waits briefly until <see cref="All"/> has every acknowledged change. Returns whether the leader confirmed that.</summary>
+    public async Task<bool> TryCatchUpAsync()
+    {
+        try
+        {
+            return _metadata is { } metadata
+                && (await metadata.ReadAsync().WaitAsync(CatchUpMax, time).ConfigureAwait(false)).IsConfirmed;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Checks that all members follow changes of the members.</summary>
     /// <param name="known">The cluster's metadata.</param>

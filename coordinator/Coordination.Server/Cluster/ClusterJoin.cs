@@ -7,24 +7,23 @@ namespace Coordination.Server.Cluster;
 
 /// <summary>
 /// Finds out who a new member is in a running cluster (<c>--initial-cluster-state=existing</c>). An operator has added it there with its
-/// peer URLs, and the cluster has given it an id.
+/// peer URLs, and the cluster has given it an id. A member that lags or has no leader can lack that change, so only a list that the
+/// leader has confirmed ends the start before the time limit.
 /// </summary>
-internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, TimeProvider time)
+internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader reader, TimeProvider time, ILogger<ClusterJoin> logger)
 {
-    /// <summary>The time for one of the other members to answer.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-
-    /// <summary>The time for a member to learn that this one was added. A member that has just started can have an earlier list.</summary>
-    private static readonly TimeSpan ListPatience = TimeSpan.FromSeconds(3);
+    /// <summary>The time to get a usable list. It covers the restart of a leader.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private readonly string[] _ownUrls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString)];
 
     /// <summary>Asks the members in <c>--initial-cluster</c>, and returns the identity for the data directory.</summary>
     /// <exception cref="NodeStartException">No member answers, the member was not added, or it has run before.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<StoredIdentity> FindIdentityAsync(CancellationToken cancellationToken)
     {
-        string[] own = [.. options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString)];
         string[] others =
         [
             .. options.InitialCluster.Where(member => member.Key != options.Name)
@@ -38,61 +37,76 @@ internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, 
         }
 
         var began = time.GetTimestamp();
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
-            var problems = new List<string>();
-            string? notAdded = null;
-            foreach (var url in others)
+            var answers = await Task.WhenAll(
+                others.Select(async url => new Answer(url, await reader.ReadConfirmedAsync(url, cancellationToken))));
+            var isConfirmed = answers.Any(static answer => answer.List.IsConfirmed);
+            var lists = Array.FindAll(answers, answer => answer.List.Problem is null && answer.List.IsConfirmed == isConfirmed);
+
+            // An unconfirmed list can admit this member, because the cluster may need it for a majority.
+            var (identity, problem) = await TryJoinAsync(lists, cancellationToken);
+            if (identity is not null)
             {
-                var answer = await reader.ReadAsync(url, cancellationToken);
-                if (answer.Problem is null)
-                {
-                    if (answer.Members.FirstOrDefault(member => member.PeerUrls.Intersect(own).Any()) is not { } self)
-                    {
-                        notAdded = $"The cluster of {url} has no member with the peer URL {string.Join(" or ", own)}. Add this member "
-                            + $"first: etcdctl member add NAME --peer-urls={string.Join(',', own)}";
-                        continue;
-                    }
-
-                    var identity = Identify(answer, self);
-                    var problem = identity is { IsWitness: true, HasJoined: true }
-                        ? await reader.RequestWitnessAsync(url, identity, cancellationToken)
-                        : null;
-                    if (problem is null)
-                    {
-                        return identity;
-                    }
-
-                    problems.Add(problem);
-                    continue;
-                }
-
-                problems.Add(answer.Problem);
+                return identity;
             }
 
-            if (notAdded is not null && time.GetElapsedTime(began) > ListPatience)
+            var isLate = time.GetElapsedTime(began) > Patience;
+            if (problem is null && lists.Length > 0 && (isConfirmed || isLate))
             {
-                throw new NodeStartException(notAdded);
+                throw Refuse(lists);
             }
 
-            if (time.GetElapsedTime(began) > Patience)
+            problem ??= string.Join("; ", answers.Select(static answer => answer.List.Problem
+                ?? $"the list of {answer.Url} has no new member with this peer URL, and may be outdated"));
+            if (isLate)
             {
                 throw new NodeStartException(
-                    $"No member of the cluster in --initial-cluster answers: {string.Join("; ", problems)}. Start this member when the "
-                    + "cluster runs.");
+                    $"No member of the cluster in --initial-cluster answers: {problem}. Start this member when the cluster runs.");
+            }
+
+            if (isFirst)
+            {
+                LogWaiting(Patience.TotalSeconds, problem);
             }
 
             await Task.Delay(Pause, time, cancellationToken);
         }
     }
 
-    private StoredIdentity Identify(MemberList cluster, ClusterMember self)
+    /// <summary>Returns the identity from a list that has this member as a new one, or why a witness must retry, or neither.</summary>
+    private async Task<(StoredIdentity? Identity, string? Problem)> TryJoinAsync(Answer[] lists, CancellationToken cancellationToken)
     {
-        if (cluster.HasRun(self.Id))
+        string? problem = null;
+        foreach (var (url, list) in lists)
         {
-            throw BootstrapCheck.Refuse(self.Id);
+            if (FindSelf(list) is { } self && !list.HasRun(self.Id))
+            {
+                var identity = Identify(list, self);
+                problem = identity is { IsWitness: true, HasJoined: true }
+                    ? await reader.RequestWitnessAsync(url, identity, cancellationToken)
+                    : null;
+                if (problem is null)
+                {
+                    return (identity, null);
+                }
+            }
         }
 
+        return (null, problem);
+    }
+
+    private ClusterMember? FindSelf(MemberList list) => list.Members.FirstOrDefault(member => member.PeerUrls.Intersect(_ownUrls).Any());
+
+    private NodeStartException Refuse(Answer[] lists) =>
+        lists.Select(answer => FindSelf(answer.List)).OfType<ClusterMember>().FirstOrDefault() is { } self
+            ? BootstrapCheck.Refuse(self.Id)
+            : new NodeStartException(
+                $"The cluster of {lists[0].Url} has no member with the peer URL {string.Join(" or ", _ownUrls)}. Add this member first: "
+                + $"etcdctl member add NAME --peer-urls={string.Join(',', _ownUrls)}");
+
+    private StoredIdentity Identify(MemberList cluster, ClusterMember self)
+    {
         if (self.IsWitness && !options.IsWitness)
         {
             throw new NodeStartException(
@@ -114,4 +128,10 @@ internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, 
             Incarnation = cluster.Report?.Incarnation,
         };
     }
+
+    [LoggerMessage(
+        EventId = 5016, Level = LogLevel.Warning, Message = "waiting up to {Seconds} s for the cluster to admit this member: {Problems}")]
+    private partial void LogWaiting(double seconds, string problems);
+
+    private readonly record struct Answer(string Url, MemberList List);
 }

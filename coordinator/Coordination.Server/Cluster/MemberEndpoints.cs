@@ -23,6 +23,12 @@ internal static class MemberEndpoints
     /// <summary>The header with the cluster's id.</summary>
     public const string ClusterHeader = "X-Etcd-Cluster-Id";
 
+    /// <summary>The query parameter that asks for a linearizable read of the list.</summary>
+    public const string ConfirmParameter = "confirm";
+
+    /// <summary>The header of a list whose linearizable read has succeeded.</summary>
+    public const string ConfirmedHeader = "X-Coordination-Confirmed";
+
     /// <summary>The field of a member that has voted or acknowledged entries, and has not published its client URLs yet.</summary>
     public const string ParticipationField = "hasParticipated";
 
@@ -87,6 +93,11 @@ internal static class MemberEndpoints
     private static async Task AnswerAsync(
         HttpContext context, ClusterMembers members, Participants participants, LocalIncarnation incarnation)
     {
+        if (context.Request.Query.ContainsKey(ConfirmParameter) && await members.TryCatchUpAsync())
+        {
+            context.Response.Headers[ConfirmedHeader] = "true";
+        }
+
         // In this order, a member that decides right now sends one of the headers. Without both, it would look like an earlier release.
         if (incarnation.Agreement is { } agreement)
         {

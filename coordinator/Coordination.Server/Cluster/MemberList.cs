@@ -11,6 +11,9 @@ namespace Coordination.Server.Cluster;
 /// <param name="Problem">Why the member did not return a list; null for a valid answer.</param>
 internal sealed record MemberList(ulong ClusterId, IReadOnlyList<ClusterMember> Members, string? Problem = null)
 {
+    /// <summary>Gets a value that indicates whether the list has all changes that were acknowledged before the request.</summary>
+    public bool IsConfirmed { get; init; }
+
     /// <summary>Gets the ids of members without client URLs whose votes or acknowledgements the responding member has received.</summary>
     public IReadOnlyList<ulong> Participants { get; init; } = [];
 

@@ -45,65 +45,13 @@ internal sealed class MemberListReader(OutgoingTls? tls)
 
     /// <summary>Asks one member. Every problem is part of the answer.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken, MemberClaim? claim = null)
-    {
-        var timeout = _timeout;
-        try
-        {
-            using var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = timeout };
-            using var http = new HttpClient(handler) { Timeout = timeout };
-            if (claim is not null)
-            {
-                http.DefaultRequestHeaders.Add(MemberClaim.Header, claim.ToString());
-            }
+    public Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken, MemberClaim? claim = null) =>
+        ReadAsync(url, MemberEndpoints.Path, claim, cancellationToken);
 
-            var list = new Uri(UnixSocketUrl.Prepare(handler, new Uri(url), tls is null ? null : tls.SecureAsync), MemberEndpoints.Path);
-            using var answer = await http.GetAsync(list, cancellationToken);
-            var report = answer.Headers.TryGetValues(IncarnationReport.Header, out var texts)
-                ? IncarnationReport.Parse(texts.First())
-                : null;
-            var responder = answer.Headers.TryGetValues(MemberLocation.Header, out var own)
-                ? MemberLocation.Parse(Uri.UnescapeDataString(own.First()))
-                : null;
-            if (!answer.IsSuccessStatusCode
-                || !answer.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
-                || !ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var cluster))
-            {
-                return new MemberList(0, [], $"what answers at {url} is not a member of a cluster, or has not started yet")
-                {
-                    Report = report,
-                    Responder = responder,
-                };
-            }
-
-            using var json = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellationToken));
-            return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)])
-            {
-                Report = report,
-                Responder = responder,
-                Vote = answer.Headers.TryGetValues(BootstrapVote.Header, out var votes) ? BootstrapVote.Parse(votes.First()) : null,
-                Participants =
-                [
-                    .. json.RootElement.EnumerateArray().Where(static member => IsSet(member, MemberEndpoints.ParticipationField))
-                        .Select(static member => member.GetProperty("id").GetUInt64()),
-                ],
-            };
-        }
-        catch (Exception failure) when (
-            failure is HttpRequestException or IOException or SocketException or JsonException or InvalidOperationException
-                or KeyNotFoundException
-            || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
-        {
-            // The member has not started yet, or another server has its URL.
-            if (failure is TaskCanceledException && timeout < LastTimeout)
-            {
-                _timeout = timeout * 2;
-            }
-
-            var reason = failure is HttpRequestException ? failure.GetBaseException().Message : failure.Message;
-            return new MemberList(0, [], $"{url} does not answer ({reason.TrimEnd('.')})");
-        }
-    }
+    /// <summary>Asks one member for a list that its leader has confirmed. Without a leader, or in 0.3.0, it sends its own list.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task<MemberList> ReadConfirmedAsync(string url, CancellationToken cancellationToken) =>
+        ReadAsync(url, $"{MemberEndpoints.Path}?{MemberEndpoints.ConfirmParameter}", claim: null, cancellationToken);
 
     /// <summary>
     /// Asks a member to make a new member a witness. Returns null when that is done, or a problem that can end without a change of the
@@ -141,6 +89,67 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
         {
             return $"{url} does not answer ({failure.GetBaseException().Message.TrimEnd('.')})";
+        }
+    }
+
+    private async Task<MemberList> ReadAsync(string url, string path, MemberClaim? claim, CancellationToken cancellationToken)
+    {
+        var timeout = _timeout;
+        try
+        {
+            using var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = timeout };
+            using var http = new HttpClient(handler) { Timeout = timeout };
+            if (claim is not null)
+            {
+                http.DefaultRequestHeaders.Add(MemberClaim.Header, claim.ToString());
+            }
+
+            var list = new Uri(UnixSocketUrl.Prepare(handler, new Uri(url), tls is null ? null : tls.SecureAsync), path);
+            using var answer = await http.GetAsync(list, cancellationToken);
+            var report = answer.Headers.TryGetValues(IncarnationReport.Header, out var texts)
+                ? IncarnationReport.Parse(texts.First())
+                : null;
+            var responder = answer.Headers.TryGetValues(MemberLocation.Header, out var own)
+                ? MemberLocation.Parse(Uri.UnescapeDataString(own.First()))
+                : null;
+            if (!answer.IsSuccessStatusCode
+                || !answer.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
+                || !ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var cluster))
+            {
+                return new MemberList(0, [], $"what answers at {url} is not a member of a cluster, or has not started yet")
+                {
+                    Report = report,
+                    Responder = responder,
+                };
+            }
+
+            using var json = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellationToken));
+            return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)])
+            {
+                Report = report,
+                Responder = responder,
+                IsConfirmed = answer.Headers.Contains(MemberEndpoints.ConfirmedHeader),
+                Vote = answer.Headers.TryGetValues(BootstrapVote.Header, out var votes) ? BootstrapVote.Parse(votes.First()) : null,
+                Participants =
+                [
+                    .. json.RootElement.EnumerateArray().Where(static member => IsSet(member, MemberEndpoints.ParticipationField))
+                        .Select(static member => member.GetProperty("id").GetUInt64()),
+                ],
+            };
+        }
+        catch (Exception failure) when (
+            failure is HttpRequestException or IOException or SocketException or JsonException or InvalidOperationException
+                or KeyNotFoundException
+            || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            // The member has not started yet, or another server has its URL.
+            if (failure is TaskCanceledException && timeout < LastTimeout)
+            {
+                _timeout = timeout * 2;
+            }
+
+            var reason = failure is HttpRequestException ? failure.GetBaseException().Message : failure.Message;
+            return new MemberList(0, [], $"{url} does not answer ({reason.TrimEnd('.')})");
         }
     }
 

@@ -103,7 +103,8 @@ internal sealed class LocalMember : IAsyncDisposable
             var reader = new MemberListReader(tls.Outgoing);
             var identity = directory.HasIdentity
                 ? directory.Identity
-                : await new ClusterJoin(options, reader, options.TimeProvider).FindIdentityAsync(cancellationToken);
+                : await new ClusterJoin(options, reader, options.TimeProvider, logging.Loggers.CreateLogger<ClusterJoin>())
+                    .FindIdentityAsync(cancellationToken);
             var patient = reader.WithLongestTimeout();
             if (directory.IsNew && identity.HasJoined)
             {

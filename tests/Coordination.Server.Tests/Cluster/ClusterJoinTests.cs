@@ -1,53 +1,68 @@
-using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
-using Coordination.Server.Hosting;
 using Coordination.Server.Tests.Configuration;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Server.Tests.Cluster;
 
-/// <summary>Tests how a new member finds its identity, with a member that answers with these lists.</summary>
+/// <summary>Tests how a new member finds its identity, with members that answer with these lists.</summary>
 public sealed class ClusterJoinTests
 {
     private const string OwnUrl = "http://127.0.0.1:2382";
-    private const string Old = """[{"id":1,"name":"n1","peerURLs":["http://127.0.0.1:2380"],"clientURLs":["http://127.0.0.1:2379"]}]""";
+    private const string Other = """{"id":1,"name":"n1","peerURLs":["http://127.0.0.1:2380"],"clientURLs":["http://127.0.0.1:2379"]}""";
+    private const string NotAdded = $"[{Other}]";
+    private const string HasRun = $$"""[{{Other}},{"id":2,"name":"n3","peerURLs":["{{OwnUrl}}"],"clientURLs":["http://127.0.0.1:2381"]}]""";
+    private const string AddedBefore = $$"""[{{Other}},{"id":2,"name":"","peerURLs":["{{OwnUrl}}"],"clientURLs":[]}]""";
+    private const string Added = $$"""[{{Other}},{"id":3,"name":"","peerURLs":["{{OwnUrl}}"],"clientURLs":[]}]""";
+    private const string NotAddedError =
+        $"has no member with the peer URL {OwnUrl}. Add this member first: etcdctl member add NAME --peer-urls={OwnUrl}";
+
+    private const string HasRunError = "Member 2 has run before";
+
+    private readonly FakeTimeProvider _time = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task A_member_that_has_just_started_may_learn_of_the_new_one_later()
+    [Theory, InlineData(NotAdded), InlineData(HasRun)]
+    public async Task A_member_without_a_leader_may_learn_of_the_new_one_later(string outdated)
     {
-        var current = $"{Old[..^1]},{{\"id\":3,\"name\":\"\",\"peerURLs\":[\"{OwnUrl}\"],\"clientURLs\":[]}}]";
-        var answers = 0;
-        await using var member = await StartAsync(() => ++answers < 3 ? Old : current);
+        var began = _time.GetTimestamp();
+        await using var member = await StartAsync(() => _time.GetElapsedTime(began) < ClusterJoin.Patience * 0.9 ? outdated : Added);
 
-        var identity = await JoinOf(member).FindIdentityAsync(Token);
+        var identity = await JoinAsync(member);
 
         Assert.Equal((7ul, 3ul, true), (identity.ClusterId, identity.MemberId, identity.HasJoined));
     }
 
-    [Fact]
-    [Trait("Tier", "System")]
-    public async Task A_member_that_was_not_added_does_not_start()
+    [Theory, InlineData(NotAdded), InlineData(HasRun), InlineData(AddedBefore)]
+    public async Task A_confirmed_list_overrules_an_outdated_one(string outdated)
     {
-        await using var member = await StartAsync(static () => Old);
+        await using var lagging = await StartAsync(() => outdated);
+        await using var current = await StartAsync(static () => Added, isConfirmed: true);
 
-        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => JoinOf(member).FindIdentityAsync(Token));
-
-        Assert.EndsWith(
-            $"has no member with the peer URL {OwnUrl}. Add this member first: etcdctl member add NAME --peer-urls={OwnUrl}",
-            refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(3ul, (await JoinAsync(lagging, current)).MemberId);
     }
 
-    private static ClusterJoin JoinOf(WebApplication member) => new(
-        Configurations.Run(
-            "--name=n3", $"--initial-advertise-peer-urls={OwnUrl}", $"--listen-peer-urls={OwnUrl}", "--initial-cluster-state=existing",
-            $"--initial-cluster=n1={member.Urls.Single()},n3={OwnUrl}"),
-        new MemberListReader(tls: null), TimeProvider.System);
+    [Theory]
+    [InlineData(NotAdded, NotAddedError, true), InlineData(HasRun, HasRunError, true)]
+    [InlineData(NotAdded, NotAddedError, false), InlineData(HasRun, HasRunError, false)]
+    public async Task Only_a_confirmed_list_refuses_a_member_before_the_time_limit(string list, string error, bool isConfirmed)
+    {
+        var began = _time.GetTimestamp();
+        await using var member = await StartAsync(() => list, isConfirmed);
 
-    private static async Task<WebApplication> StartAsync(Func<string> answer)
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => JoinAsync(member));
+
+        Assert.Contains(error, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(isConfirmed, _time.GetElapsedTime(began) < ClusterJoin.Patience);
+    }
+
+    /// <summary>Each request takes a second on the new member's clock.</summary>
+    private async Task<WebApplication> StartAsync(Func<string> answer, bool isConfirmed = false)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -55,10 +70,31 @@ public sealed class ClusterJoinTests
         member.Urls.Add("http://127.0.0.1:0");
         member.MapGet(MemberEndpoints.Path, context =>
         {
+            _time.Advance(TimeSpan.FromSeconds(1));
             context.Response.Headers[MemberEndpoints.ClusterHeader] = MemberEndpoints.DescribeCluster(7);
+            context.Response.Headers[MemberEndpoints.ConfirmedHeader] = isConfirmed ? "true" : null;
             return context.Response.WriteAsync(answer());
         });
         await member.StartAsync(Token);
         return member;
+    }
+
+    private Task<StoredIdentity> JoinAsync(params WebApplication[] members)
+    {
+        var options = Configurations.Run(
+            "--name=n3", $"--initial-advertise-peer-urls={OwnUrl}", $"--listen-peer-urls={OwnUrl}", "--initial-cluster-state=existing",
+            $"--initial-cluster={string.Concat(members.Select(static (member, i) => $"n{i + 1}={member.Urls.Single()},"))}n3={OwnUrl}");
+        var reader = new MemberListReader(tls: null).WithLongestTimeout();
+        return new ClusterJoin(options, reader, new WithoutPauses(_time), NullLogger<ClusterJoin>.Instance).FindIdentityAsync(Token);
+    }
+
+    private sealed class WithoutPauses(TimeProvider clock) : TimeProvider
+    {
+        public override long TimestampFrequency => clock.TimestampFrequency;
+
+        public override long GetTimestamp() => clock.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, TimeSpan.Zero, period);
     }
 }
