@@ -44,25 +44,26 @@ internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader 
             var isConfirmed = answers.Any(static answer => answer.List.IsConfirmed);
             var lists = Array.FindAll(answers, answer => answer.List.Problem is null && answer.List.IsConfirmed == isConfirmed);
 
-            // An unconfirmed list can admit this member, because the cluster may need it for a majority.
-            var (identity, problem) = await TryJoinAsync(lists, cancellationToken);
+            var (identity, problem) = await TryJoinAsync(SelectAdmitting(lists), cancellationToken);
             if (identity is not null)
             {
                 return identity;
             }
 
-            var isLate = time.GetElapsedTime(began) > Patience;
-            if (problem is null && lists.Length > 0 && (isConfirmed || isLate))
+            var refusal = problem is null && lists.Length > 0 ? FindRefusal(lists) : null;
+            if (isConfirmed && refusal is not null)
             {
-                throw Refuse(lists);
+                throw new NodeStartException(refusal);
             }
 
-            problem ??= string.Join("; ", answers.Select(static answer => answer.List.Problem
-                ?? $"the list of {answer.Url} has no new member with this peer URL, and may be outdated"));
-            if (isLate)
+            problem ??= string.Join("; ", answers.Select(Describe));
+            if (time.GetElapsedTime(began) > Patience)
             {
+                var advice = refusal is null ? "." : $". If the lists are current, this is the cause: {refusal}";
                 throw new NodeStartException(
-                    $"No member of the cluster in --initial-cluster answers: {problem}. Start this member when the cluster runs.");
+                    lists.Length == 0
+                        ? $"No member of the cluster in --initial-cluster answers: {problem}. Start this member when the cluster runs."
+                        : $"The cluster has not admitted this member: {problem}. Start it again when the cluster has a leader{advice}");
             }
 
             if (isFirst)
@@ -74,22 +75,32 @@ internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader 
         }
     }
 
-    /// <summary>Returns the identity from a list that has this member as a new one, or why a witness must retry, or neither.</summary>
-    private async Task<(StoredIdentity? Identity, string? Problem)> TryJoinAsync(Answer[] lists, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the lists that have this member as a new one. They need no confirmation, because the cluster may need this member for a
+    /// majority. If it was added twice, they can have different ids; then only those of a majority count.
+    /// </summary>
+    private Answer[] SelectAdmitting(Answer[] lists)
+    {
+        var ids = lists.Where(answer => FindNewSelf(answer.List) is not null).GroupBy(answer => FindNewSelf(answer.List)!.Id).ToArray();
+        return [.. ids.FirstOrDefault(same => ids.Length == 1 || IsMajority(same)) ?? Enumerable.Empty<Answer>()];
+
+        static bool IsMajority(IEnumerable<Answer> same) =>
+            2 * same.Count() > same.First().List.Members.Count(static member => member.HasStarted);
+    }
+
+    /// <summary>Returns the identity from the first list that works, or why a witness must retry. Without lists, returns neither.</summary>
+    private async Task<(StoredIdentity? Identity, string? Problem)> TryJoinAsync(Answer[] admitting, CancellationToken cancellationToken)
     {
         string? problem = null;
-        foreach (var (url, list) in lists)
+        foreach (var (url, list) in admitting)
         {
-            if (FindSelf(list) is { } self && !list.HasRun(self.Id))
+            var identity = Identify(list, FindNewSelf(list)!);
+            problem = identity is { IsWitness: true, HasJoined: true }
+                ? await reader.RequestWitnessAsync(url, identity, cancellationToken)
+                : null;
+            if (problem is null)
             {
-                var identity = Identify(list, self);
-                problem = identity is { IsWitness: true, HasJoined: true }
-                    ? await reader.RequestWitnessAsync(url, identity, cancellationToken)
-                    : null;
-                if (problem is null)
-                {
-                    return (identity, null);
-                }
+                return (identity, null);
             }
         }
 
@@ -98,12 +109,32 @@ internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader 
 
     private ClusterMember? FindSelf(MemberList list) => list.Members.FirstOrDefault(member => member.PeerUrls.Intersect(_ownUrls).Any());
 
-    private NodeStartException Refuse(Answer[] lists) =>
-        lists.Select(answer => FindSelf(answer.List)).OfType<ClusterMember>().FirstOrDefault() is { } self
-            ? BootstrapCheck.Refuse(self.Id)
-            : new NodeStartException(
-                $"The cluster of {lists[0].Url} has no member with the peer URL {string.Join(" or ", _ownUrls)}. Add this member first: "
-                + $"etcdctl member add NAME --peer-urls={string.Join(',', _ownUrls)}");
+    private ClusterMember? FindNewSelf(MemberList list) => FindSelf(list) is { } self && !list.HasRun(self.Id) ? self : null;
+
+    private string Describe(Answer answer) => answer.List.Problem ?? $"the list of {answer.Url} may be outdated, and has "
+        + (FindNewSelf(answer.List) is { } self ? $"the id {self.Id:x} for this member" : "no new member with this peer URL");
+
+    /// <summary>Returns why this member cannot start if the lists are current; null if one of them admits it.</summary>
+    private string? FindRefusal(Answer[] lists)
+    {
+        if (lists.Any(answer => FindNewSelf(answer.List) is not null))
+        {
+            return null;
+        }
+
+        if (lists.Select(answer => FindSelf(answer.List)).OfType<ClusterMember>().FirstOrDefault() is { } self)
+        {
+            return BootstrapCheck.Refuse(self.Id).Message;
+        }
+
+        var (url, list) = lists[0];
+        var waiting = string.Join(", ", list.Members.Where(member => !list.HasRun(member.Id)).SelectMany(static member => member.PeerUrls));
+        var advice = waiting.Length == 0
+            ? "Add"
+            : $"It waits for new members at {waiting}. If this member is one of them, advertise exactly that URL. Otherwise add";
+        return $"The cluster of {url} has no member with the peer URL {string.Join(" or ", _ownUrls)}. {advice} this member first: "
+            + $"etcdctl member add NAME --peer-urls={string.Join(',', _ownUrls)}";
+    }
 
     private StoredIdentity Identify(MemberList cluster, ClusterMember self)
     {

@@ -59,6 +59,35 @@ public sealed class ClusterJoinTests
 
         Assert.Contains(error, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(isConfirmed, _time.GetElapsedTime(began) < ClusterJoin.Patience);
+        Assert.Equal(!isConfirmed, refusal.Message.Contains("may be outdated", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Unconfirmed_lists_with_different_ids_need_a_majority()
+    {
+        const string Others = $$"""
+            {{Other}},{"id":4,"peerURLs":[],"name":"b","clientURLs":["http://b:1"]},
+            {"id":5,"peerURLs":[],"name":"c","clientURLs":["http://c:1"]}
+            """;
+        await using var lagging = await StartAsync(static () => AddedBefore.Replace(Other, Others, StringComparison.Ordinal));
+        await using var current = await StartAsync(static () => Added.Replace(Other, Others, StringComparison.Ordinal));
+        await using var third = await StartAsync(static () => Added.Replace(Other, Others, StringComparison.Ordinal));
+
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => JoinAsync(lagging, current));
+
+        Assert.Matches("has the id 2 for this member; .* has the id 3 for this member", refusal.Message);
+        Assert.Equal(3ul, (await JoinAsync(lagging, current, third)).MemberId);
+    }
+
+    [Fact]
+    public async Task A_member_that_was_added_with_another_url_is_shown_that_url()
+    {
+        const string Named = "http://node3.test:2382";
+        await using var member = await StartAsync(static () => Added.Replace(OwnUrl, Named, StringComparison.Ordinal), isConfirmed: true);
+
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => JoinAsync(member));
+
+        Assert.Contains($"It waits for new members at {Named}. If this member is one of them", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Each request takes a second on the new member's clock.</summary>
@@ -83,7 +112,7 @@ public sealed class ClusterJoinTests
     {
         var options = Configurations.Run(
             "--name=n3", $"--initial-advertise-peer-urls={OwnUrl}", $"--listen-peer-urls={OwnUrl}", "--initial-cluster-state=existing",
-            $"--initial-cluster={string.Concat(members.Select(static (member, i) => $"n{i + 1}={member.Urls.Single()},"))}n3={OwnUrl}");
+            $"--initial-cluster={string.Concat(members.Select(static (member, i) => $"m{i + 1}={member.Urls.Single()},"))}n3={OwnUrl}");
         var reader = new MemberListReader(tls: null).WithLongestTimeout();
         return new ClusterJoin(options, reader, new WithoutPauses(_time), NullLogger<ClusterJoin>.Instance).FindIdentityAsync(Token);
     }
