@@ -37,9 +37,16 @@ public static class InitialCluster
     /// <param name="peerUrls">The URLs that the member advertises.</param>
     /// <param name="members">The names and peer URLs of all members.</param>
     /// <param name="setting">The setting with the members, as the user wrote it.</param>
+    /// <param name="joins">Whether the member joins a running cluster instead, in which new members have no name yet.</param>
     public static IEnumerable<string> FindProblems(
-        string name, IReadOnlyList<Uri> peerUrls, IReadOnlyDictionary<string, IReadOnlyList<Uri>> members, string setting)
+        string name, IReadOnlyList<Uri> peerUrls, IReadOnlyDictionary<string, IReadOnlyList<Uri>> members, string setting,
+        bool joins = false)
     {
+        if (!joins && members.TryGetValue(string.Empty, out var nameless))
+        {
+            yield return $"{setting} has no name for {Text(nameless[0])}; each member of a new cluster needs one.";
+        }
+
         var shared = members.Values.SelectMany(static urls => urls.Select(Text).Distinct())
             .GroupBy(static url => url).FirstOrDefault(static url => url.Count() > 1)?.Key;
         if (shared is not null)

@@ -84,6 +84,7 @@ internal sealed partial class RendezvousDiscovery(
         var text = string.Join(',', members.Select(static member => member.Urls));
         var given = new GivenSetting(SettingSource.Application, rendezvous.Setting, ClusteringSettings.InitialCluster.Name, text);
         var problem = UrlForms.Members.Parse(given, out var parsed);
+        problem ??= parsed.ContainsKey(string.Empty) ? "has a member without a name" : null;
         if (problem is null && parsed.Count == members.Length)
         {
             return new Dictionary<string, IReadOnlyList<Uri>>(parsed);

@@ -26,7 +26,9 @@ internal static class UrlRules
 
         CheckPorts(options, values, report);
         var listed = values.Describe(ClusteringSettings.InitialCluster);
-        foreach (var problem in InitialCluster.FindProblems(options.Name, options.InitialAdvertisePeerUrls, options.InitialCluster, listed))
+        var joins = options.InitialClusterState == InitialClusterState.Existing;
+        foreach (var problem in InitialCluster.FindProblems(
+            options.Name, options.InitialAdvertisePeerUrls, options.InitialCluster, listed, joins))
         {
             report.Refuse(problem);
         }

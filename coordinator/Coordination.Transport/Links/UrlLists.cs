@@ -26,7 +26,10 @@ public static partial class UrlLists
         return null;
     }
 
-    /// <summary>Reads <c>name=url</c> between commas. A member with several URLs stands several times.</summary>
+    /// <summary>
+    /// Reads <c>name=url</c> between commas. A member with several URLs stands several times. The name can be empty, as <c>member add</c>
+    /// prints it for members that have not started.
+    /// </summary>
     public static string? ParseMembers(string list, out IReadOnlyDictionary<string, IReadOnlyList<Uri>> value)
     {
         Dictionary<string, IReadOnlyList<Uri>> members = [];
@@ -34,7 +37,7 @@ public static partial class UrlLists
         foreach (var pair in list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             var parts = pair.Split('=', 2);
-            if (parts.Length != 2 || parts[0].Length == 0)
+            if (parts.Length != 2)
             {
                 return $"must be a list such as name=http://10.0.0.1:2380 between commas; '{pair}' is not of that form";
             }

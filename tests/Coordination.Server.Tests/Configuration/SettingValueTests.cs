@@ -178,10 +178,20 @@ public sealed class SettingValueTests
                 "--name=n1", "--initial-advertise-peer-urls=http://10.0.0.1:2380", "--initial-cluster=n1=http://10.0.0.1:2380")));
     }
 
+    [Fact]
+    public void A_new_member_accepts_the_list_that_member_add_prints_while_others_have_not_started()
+    {
+        var options = Configurations.Run(
+            "--initial-cluster-state=existing", "--initial-cluster=a=http://a:2380,=http://b:2380,default=http://localhost:2380");
+
+        Assert.Equal([new Uri("http://a:2380")], options.InitialCluster["a"]);
+    }
+
     [Theory]
     [InlineData("--initial-cluster=other=http://localhost:2380", "does not name this member, 'default'")]
     [InlineData("--initial-cluster=default=http://10.0.0.1:2380", "different URLs for this member")]
     [InlineData("--initial-cluster=default=http://localhost:2380,b=http://localhost:2380", "gives http://localhost:2380 to two members")]
+    [InlineData("--initial-cluster=default=http://localhost:2380,=http://b:2380", "has no name for http://b:2380")]
     [InlineData("--initial-cluster=http://localhost:2380", "must be a list such as")]
     [InlineData("--initial-cluster=default=localhost:2380", "of the form http://host:port")]
     public void A_cluster_that_contradicts_the_rest_is_refused(string argument, string hint) =>
