@@ -124,7 +124,8 @@ internal sealed partial class BootstrapCheck(
 
             problem = answer.Problem
                 ?? $"the member at {url} is of another cluster ({answer.ClusterId:x}); --initial-cluster and --initial-cluster-token must "
-                    + "be the same on all members";
+                    + "be the same on all members. To join a running cluster, stop this member, delete its new data directory, and start "
+                    + "it with --initial-cluster-state=existing";
         }
 
         return new Answer(null, $"'{member.Name}': {problem}");
