@@ -19,7 +19,7 @@ internal static class MemberChecks
             return [.. cluster.Members.Where(HasRejectedCertificate).Select(RejectedCertificate).DefaultIfEmpty(AllDown(cluster))];
         }
 
-        ObservedServer[] voters = [.. cluster.Members.Where(static one => one.Member is { IsLearner: false, IsNonVoting: false })];
+        ObservedServer[] voters = [.. cluster.Members.Where(static one => one.IsVoter)];
         ObservedServer[] down = [.. voters.Where(voter => !Runs(voter, cluster))];
         var hasMajority = down.Length == 0 || 2 * down.Length < voters.Length;
         return

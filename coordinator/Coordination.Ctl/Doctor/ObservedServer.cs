@@ -27,6 +27,9 @@ internal sealed record ObservedServer(string Name)
 
     public bool Responds => Failure is null;
 
+    /// <summary>Gets a value that indicates whether it votes in partition 0. An added member has no vote or name until it runs.</summary>
+    public bool IsVoter => Member is { IsLearner: false, IsNonVoting: false, Name.Length: > 0 };
+
     /// <summary>Gets the time since the start of the process; null for etcd and earlier releases.</summary>
     public double? RunningSeconds => Now.Find(ClockChecks.Metric) - Now.Find("process_start_time_seconds");
 

@@ -42,7 +42,7 @@ internal static class SpeedChecks
     /// <summary>Leaves a majority that is down to <see cref="MemberChecks"/>.</summary>
     private static IEnumerable<Finding> FindStalledMajority(Examination cluster)
     {
-        var voters = cluster.Members.Where(static one => one.Member is { IsLearner: false, IsNonVoting: false }).ToList();
+        var voters = cluster.Members.Where(static one => one.IsVoter).ToList();
         var running = voters.FindAll(voter => MemberChecks.Runs(voter, cluster));
         var stalled = running.FindAll(IsStalled).ConvertAll(static voter => voter.Name);
         if (2 * running.Count > voters.Count && 2 * (running.Count - stalled.Count) <= voters.Count)

@@ -30,7 +30,7 @@ internal static class ZoneChecks
         var voters = cluster.Partitions.ToDictionary(static partition => partition.Id, VotersOf);
 
         // The list of members also has the role of a member that is down, which the replicas of partition 0 do not.
-        voters[0] = [.. from server in listed where server.Member is { IsLearner: false, IsNonVoting: false } select server.Member!.ID];
+        voters[0] = [.. from server in listed where server.IsVoter select server.Member!.ID];
         return ZoneLosses.Find(
             [
                 .. listed.Select(server => new ZoneMember(

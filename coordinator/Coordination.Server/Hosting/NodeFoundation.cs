@@ -230,8 +230,11 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
                 continue;
             }
 
-            var voters = member.Members.All.Count(static member => member.IsVoter);
-            var advice = member.Options.Trust is { Pod: null } ? ". If they all have new addresses, list these in --peer-seeds" : "";
+            // An added member gets its vote and publishes its name after it has received the data from a leader.
+            var voters = member.Members.All.Count(static member => member is { IsVoter: true, Name.Length: > 0 });
+            var advice = member.Members.Find(member.Members.SelfId) is { Name.Length: 0 } ? ". This new member has no vote yet"
+                : member.Options.Trust is { Pod: null } ? ". If they all have new addresses, list these in --peer-seeds"
+                : "";
             LogWaiting(member.Loggers.CreateLogger<NodeFoundation>(), voters, (voters / 2) + 1, advice);
         }
     }
@@ -254,6 +257,6 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     [LoggerMessage(
         EventId = 5010, Level = LogLevel.Warning,
-        Message = "still waiting for a leader: of the {Members} members of the cluster, {Quorum} have to run and reach each other{Advice}")]
+        Message = "still waiting for a leader: of the {Members} voters of the cluster, {Quorum} have to run and reach each other{Advice}")]
     private static partial void LogWaiting(ILogger logger, int members, int quorum, string advice);
 }

@@ -59,7 +59,8 @@ internal sealed class ClusterState
 
     /// <summary>The list of members also has the role of a member that is down, which the replicas of partition 0 do not.</summary>
     private ulong[] VotersOf(Partition partition) => partition.Id == 0
-        ? [.. Members.Where(static member => member is { IsLearner: false, IsNonVoting: false }).Select(static member => member.ID)]
+        ? [.. Members.Where(static member => member is { IsLearner: false, IsNonVoting: false, Name.Length: > 0 })
+            .Select(static member => member.ID)]
         :
         [
             .. partition.Replicas.Where(static replica => replica.Role != "ROLE_LEARNER").Select(static replica => replica.MemberId),

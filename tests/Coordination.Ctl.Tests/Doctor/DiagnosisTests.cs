@@ -224,6 +224,17 @@ public sealed partial class DiagnosisTests
     }
 
     [Fact]
+    public void An_added_member_has_no_vote_until_it_has_started()
+    {
+        const string Connected = """etcd_network_active_peers{Local="1",Remote="3"} 1""";
+        var added = Down(3);
+        added.Member!.Name = "";
+
+        Assert.Contains(Problem.MajorityIsLost, ProblemsOf(Member(1, Connected), Down(2), added));
+        Assert.Equal([Problem.MemberHasNotStarted], ProblemsOf(Member(1), added));
+    }
+
+    [Fact]
     public void A_member_that_only_this_machine_cannot_reach_is_not_down() => Assert.Equal(
         [Problem.NotExamined, Problem.MemberIsDown],
         ProblemsOf(Member(1, """etcd_network_active_peers{Local="1",Remote="2"} 1"""), Down(2), Down(3)));
