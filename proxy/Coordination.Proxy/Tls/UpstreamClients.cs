@@ -60,6 +60,9 @@ internal sealed class UpstreamClients(
         ConfigureHandler(context, handler);
         handler.MaxConnectionsPerServer = 1;
 
+        // That limit applies only to HTTP/1.1. A request can follow the first one before the pool has listed its new connection.
+        handler.EnableMultipleHttp2Connections = false;
+
         // The sign-in belongs to this connection, so the connection must not expire.
         handler.PooledConnectionLifetime = Timeout.InfiniteTimeSpan;
         return handler;
