@@ -137,6 +137,8 @@ internal sealed class UnaryCaller
     private async Task<TResponse> AttemptAsync<TResponse>(
         Func<Endpoint, CallOptions, AsyncUnaryCall<TResponse>> call, Progress progress, CancellationToken cancellationToken)
     {
+        // The time can end together with a pause. A write that begins then is never sent, but would count as under way.
+        cancellationToken.ThrowIfCancellationRequested();
         if (!_endpoints.TryBegin())
         {
             throw new RetryException(null) { IsLast = true };

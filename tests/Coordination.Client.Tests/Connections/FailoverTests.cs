@@ -128,13 +128,23 @@ public sealed class FailoverTests
         var writing = client.KeyValues.PutAsync("k", "v", cancellationToken: Cancelled);
         for (var passed = TimeSpan.Zero; passed < TimeSpan.FromSeconds(10);)
         {
-            // The clock advances only while no request is running.
-            var delay = await time.NextTimer(IsRetryDelay);
+            // The clock advances only while no request is running. With the offset, no pause ends at the moment of the timeout.
+            var delay = await time.NextTimer(IsRetryDelay) + TimeSpan.FromMicroseconds(1);
             time.Advance(delay);
             passed += delay;
         }
 
         await Assert.ThrowsAsync<UnavailableException>(() => writing);
+    }
+
+    [Fact]
+    public async Task A_write_whose_timeout_passes_between_two_attempts_was_not_applied()
+    {
+        var options = FakeServer.Options(UnusedUrl(), UnusedUrl());
+        options.TimeProvider = new PausedTime(options.RequestTimeout);
+        await using var client = new CoordinationClient(options);
+
+        await Assert.ThrowsAsync<UnavailableException>(() => client.KeyValues.PutAsync("k", "v", cancellationToken: Cancelled));
     }
 
     [Theory]
@@ -226,5 +236,20 @@ public sealed class FailoverTests
         asked.TrySetResult();
         await new TaskCompletionSource().Task.WaitAsync(context.CancellationToken);
         throw new InvalidOperationException("Nobody ends the wait but the client.");
+    }
+
+    /// <summary>The clock of a process that is paused just when it has created the timer for a retry.</summary>
+    private sealed class PausedTime(TimeSpan pause) : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            if (dueTime > TimeSpan.Zero && IsRetryDelay(dueTime))
+            {
+                Advance(pause);
+            }
+
+            return timer;
+        }
     }
 }
