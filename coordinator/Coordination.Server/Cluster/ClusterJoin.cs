@@ -15,6 +15,9 @@ internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader 
     /// <summary>The time to get a usable list. It covers the restart of a leader.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    /// <summary>The time before any refusal, because a script can start this member while <c>member add</c> is still running.</summary>
+    private static readonly TimeSpan AddPatience = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     private readonly string[] _ownUrls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString)];
@@ -51,7 +54,7 @@ internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader 
             }
 
             var refusal = problem is null && lists.Length > 0 ? FindRefusal(lists) : null;
-            if (isConfirmed && refusal is not null)
+            if (isConfirmed && refusal is not null && time.GetElapsedTime(began) > AddPatience)
             {
                 throw new NodeStartException(refusal);
             }
@@ -66,7 +69,7 @@ internal sealed partial class ClusterJoin(NodeOptions options, MemberListReader 
                         : $"The cluster has not admitted this member: {problem}. Start it again when the cluster has a leader{advice}");
             }
 
-            if (isFirst)
+            if (isFirst && !isConfirmed)
             {
                 LogWaiting(Patience.TotalSeconds, problem);
             }

@@ -63,6 +63,15 @@ public sealed class ClusterJoinTests
     }
 
     [Fact]
+    public async Task A_member_may_start_a_moment_before_it_is_added()
+    {
+        var answers = 0;
+        await using var member = await StartAsync(() => ++answers < 3 ? NotAdded : Added, isConfirmed: true);
+
+        Assert.Equal(3ul, (await JoinAsync(member)).MemberId);
+    }
+
+    [Fact]
     public async Task Unconfirmed_lists_with_different_ids_need_a_majority()
     {
         const string Others = $$"""
