@@ -26,6 +26,7 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
         MetadataRead read;
         do
         {
+            cancellationToken.ThrowIfCancellationRequested();
             host.Default.Campaign();
             read = await metadata.ReadAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -73,6 +74,7 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
         MetadataWriteOutcome outcome;
         do
         {
+            cancellationToken.ThrowIfCancellationRequested();
             outcome = await metadata.TryWriteAsync(rows).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         while (outcome.End is not (MetadataWriteEnd.Written or MetadataWriteEnd.ConditionFailed));

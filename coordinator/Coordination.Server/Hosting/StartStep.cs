@@ -9,7 +9,7 @@ namespace Coordination.Server.Hosting;
 internal static class StartStep
 {
     /// <summary>Runs a step until it completes. If the node cannot continue, cancels the step and waits for its end.</summary>
-    /// <param name="step">The step.</param>
+    /// <param name="step">The step. It must check its token before each retry: <c>WaitAsync</c> does not if a call has ended.</param>
     /// <param name="ended">Completes with the reason when the node cannot continue.</param>
     /// <param name="cancellationToken">Cancels the step.</param>
     /// <exception cref="NodeStartException">The store failed; the message says why.</exception>
@@ -17,7 +17,9 @@ internal static class StartStep
     public static async Task RunAsync(Func<CancellationToken, Task> step, Task<Exception> ended, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = step(stop.Token);
+
+        // A stopped replica can respond on the caller's thread, so a step that repeats its call would never return here.
+        var running = Task.Run(() => step(stop.Token), CancellationToken.None);
         await Task.WhenAny(running, ended);
         if (ended.IsCompleted)
         {
