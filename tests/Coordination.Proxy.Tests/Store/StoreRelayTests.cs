@@ -45,7 +45,7 @@ public sealed class StoreRelayTests
         }
 
         // The watch is the only connection. The member that serves it is first suspended; then the next one is killed.
-        await using var watch = await Watch(proxy);
+        await using var watch = new KeyWatch(await DebianPackage.Require("etcd-client", "etcdctl", Token), Url(proxy));
         var first = await MemberOf(watch, members);
         var silent = cluster.Urls.ToList().IndexOf(first.Name);
         cluster.Send(silent, Signal.Stop);
@@ -82,25 +82,18 @@ public sealed class StoreRelayTests
         Assert.Contains("fashioned", await put.Content.ReadAsStringAsync(Token), StringComparison.Ordinal);
     }
 
-    private static async Task<ServerProcess> Watch(TestProxy proxy)
-    {
-        var etcdctl = await DebianPackage.Require("etcd-client", "etcdctl", Token);
-        return ServerProcess.Start(
-            new ServerCommand(etcdctl), new DirectoryInfo(Path.GetTempPath()), [$"--endpoints={Url(proxy)}", "watch", "--rev=1", "key"]);
-    }
-
     /// <summary>Returns the member of the only connection. Before the watch has an event, that can be one of an earlier request.</summary>
-    private static async Task<StoreMember> MemberOf(ServerProcess watch, StoreMembers members)
+    private static async Task<StoreMember> MemberOf(KeyWatch watch, StoreMembers members)
     {
         StoreMember[] connected = [];
-        await Eventually.Holds(() => watch.Output.Contains("key\none", StringComparison.Ordinal), () => watch.Output);
+        await Eventually.Holds(() => watch.HasSeen("one"), () => watch.Output);
         await Eventually.Holds(
             () => (connected = [.. members.All.Where(static member => member.Connections.Value > 0)]) is [_], () => watch.Output);
         return connected[0];
     }
 
     /// <summary>Writes a value and waits until the watch has received it. Writes can fail while members are down.</summary>
-    private static async Task PutUntilSeen(TestProxy proxy, ServerProcess watch, string value)
+    private static async Task PutUntilSeen(TestProxy proxy, KeyWatch watch, string value)
     {
         var etcdctl = await DebianPackage.Require("etcd-client", "etcdctl", Token);
         ProgramRun run;
@@ -111,7 +104,7 @@ public sealed class StoreRelayTests
         }
         while (run.ExitCode != 0);
 
-        await Eventually.Holds(() => watch.Output.Contains($"key\n{value}", StringComparison.Ordinal), () => watch.Output);
+        await Eventually.Holds(() => watch.HasSeen(value), () => watch.Output);
     }
 
     private static Task<string> Etcdctl(TestProxy proxy, params string[] arguments) => Etcdctl(proxy, arguments, string.Empty);
@@ -132,4 +125,36 @@ public sealed class StoreRelayTests
         settings.Proxy.StoreListen.Add(new IPEndPoint(IPAddress.Loopback, 0));
         settings.DrainTime = TimeSpan.FromSeconds(1);
     });
+
+    /// <summary>
+    /// Runs <c>etcdctl watch</c>. It exits if it reconnects during an election, also without a proxy. That refusal comes from a live
+    /// member, so it is the only reason for a restart.
+    /// </summary>
+    private sealed class KeyWatch(string etcdctl, Uri proxy) : IAsyncDisposable
+    {
+        private readonly List<ServerProcess> _runs = [Start(etcdctl, proxy)];
+
+        public string Output => _runs[^1].Output;
+
+        public bool HasSeen(string value)
+        {
+            if (Output.Contains("watch was canceled (etcdserver: no leader)", StringComparison.Ordinal))
+            {
+                _runs.Add(Start(etcdctl, proxy));
+            }
+
+            return Output.Contains($"key\n{value}", StringComparison.Ordinal);
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (var run in _runs)
+            {
+                await run.DisposeAsync();
+            }
+        }
+
+        private static ServerProcess Start(string etcdctl, Uri proxy) => ServerProcess.Start(
+            new ServerCommand(etcdctl), new DirectoryInfo(Path.GetTempPath()), [$"--endpoints={proxy}", "watch", "--rev=1", "key"]);
+    }
 }
