@@ -46,13 +46,13 @@ declare -a members
 start_pod() {
     eventually has "pod/coordinator-$1" '{.status.conditions[?(@.type=="PodScheduled")].status}' True
     kubectl get pod "coordinator-$1" -o json > pod.json
-    local user variables volume
+    local user variables volume tls=$work/tls-$1
     volume=$work/$(kubectl get persistentvolumeclaim "data-coordinator-$1" -o 'jsonpath={.spec.volumeName}')
     user=$(jq .spec.securityContext.runAsUser pod.json)
-    install -d -o "$user" "$volume" tls
+    install -d -o "$user" "$volume" "$tls"
     kubectl get secret "$(jq -r '.spec.volumes[] | select(.secret).secret.secretName' pod.json)" -o json |
-        jq -r '.data | to_entries[] | "\(.key) \(.value)"' | while read -r file text; do base64 -d <<< "$text" > "tls/$file"; done
-    mapfile -t variables < <(variables_of pod.json | sed "s|=/tls/|=$work/tls/|; s|=/data/|=$volume/|")
+        jq -r '.data | to_entries[] | "\(.key) \(.value)"' | while read -r file text; do base64 -d <<< "$text" > "$tls/$file"; done
+    mapfile -t variables < <(variables_of pod.json | sed "s|=/tls/|=$tls/|; s|=/data/|=$volume/|")
     ip netns exec "machine-$(($1 + 1))" setpriv --reuid="$user" --regid="$user" --clear-groups \
         env -i HOME="$volume" "${variables[@]}" bin/coordinator &>> "member-$1.log" &
     members[$1]=$!
