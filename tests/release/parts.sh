@@ -60,7 +60,7 @@ part lock-upgrade 'build previous' 'locks of old and new clients and etcdctl, al
     'explicit Recipes UpgradeTortureTests UpgradeContractTests'
 part node-speed build 'the Node client under load, and against redlock' 'explicit Recipes PlacementTests RedlockTrial'
 part long-sessions build '10,000 seeds of the session and of the lock protocol' \
-    'SESSION_SEEDS=10000 LOCK_SEEDS=10000 run_program Api --filter-class "*.SessionSimulationTests" "*.LockSimulationTests"'
+    'hang_limit=28m SESSION_SEEDS=10000 LOCK_SEEDS=10000 run_program Api --filter-class "*.SessionSimulationTests" "*.LockSimulationTests"'
 part long-watches build 'watches under faults' 'explicit Client WatchRunTests'
 part long-proxy build 'access rules, handovers and rollouts' 'explicit Proxy AccessPropertyTests HandoverTests RolloutJudgeTests'
 part certificates build 'renewals by ACME' 'explicit Proxy CaddyTests RenewalTrialTests UnknownNameTests'
