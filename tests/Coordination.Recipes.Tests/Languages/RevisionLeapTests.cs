@@ -19,12 +19,11 @@ public sealed class RevisionLeapTests
         await ClientPackages.PrepareAsync();
         await using var servers = await ServerCluster.Start(ServerKind.Coordinator, size: 3, Cancelled);
         using var first = new Client.Endpoint(new Uri(servers.Url), new CoordinationClientOptions());
-        var created = await new Partitions.PartitionsClient(first.Calls).CreatePartitionAsync(
-            new CreatePartitionRequest { Prefix = ByteString.CopyFromUtf8("lost/"), ReplicaCount = 1 }, cancellationToken: Cancelled);
-        var lost = created.Partition.Replicas[0].MemberName[^1] - '0';
+        var partition = await CreatePartitionAsync(new Partitions.PartitionsClient(first.Calls));
+        var lost = partition.Replicas[0].MemberName[^1] - '0';
         var url = servers.Urls[(lost + 1) % 3];
         using var remaining = new Client.Endpoint(new Uri(url), new CoordinationClientOptions());
-        var drop = new DropPartitionRequest { PartitionId = created.Partition.Id, Force = true };
+        var drop = new DropPartitionRequest { PartitionId = partition.Id, Force = true };
         await servers.Kill(lost, Cancelled);
 
         await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([url]), async workers =>
@@ -58,6 +57,24 @@ public sealed class RevisionLeapTests
 
             Assert.Equal([false, false, false], areHeld);
         });
+    }
+
+    /// <summary>Creates a partition. On a busy machine, that outlasts its request and continues in the background.</summary>
+    private static async Task<Partition> CreatePartitionAsync(Partitions.PartitionsClient partitions)
+    {
+        var request = new CreatePartitionRequest { Prefix = ByteString.CopyFromUtf8("lost/"), ReplicaCount = 1 };
+        try
+        {
+            return (await partitions.CreatePartitionAsync(request, cancellationToken: Cancelled)).Partition;
+        }
+        catch (RpcException slow) when (slow.Status.Detail.Contains("goes on by itself", StringComparison.Ordinal))
+        {
+            var all = await Eventually.Returns(
+                () => partitions.ListPartitionsAsync(new(), cancellationToken: Cancelled).ResponseAsync,
+                all => all.Partitions.Any(one => one.Prefix == request.Prefix && one.Stage == Stage.Serving),
+                options: Busy);
+            return all.Partitions.Single(one => one.Prefix == request.Prefix);
+        }
     }
 
     private static async Task<string> HoldWithReusedLeaseAsync(Worker worker)
