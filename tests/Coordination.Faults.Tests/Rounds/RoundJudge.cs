@@ -126,7 +126,9 @@ internal sealed class RoundJudge(RoundRecord round, PartitionStories partitions)
         PartitionStory partition, IEnumerable<StoreOperation> history, WriteSequence sequence, Func<string, bool> isOf) =>
         partition.GoOn(PartitionRecord.StateAt(sequence, sequence.LastRevision, isOf), history, AuthorsOf(sequence));
 
-    /// <summary>Leases do not expire without a leader, and a new leader restarts the time to live of each lease.</summary>
+    /// <summary>
+    /// A new leader restarts the time to live of each lease. Leases do not expire during an outage, of which a round can have several.
+    /// </summary>
     private static LeaseLimits LimitsOf(RoundRecord round) =>
-        new() { Elections = round.Elections, ExpirySlack = new LeaseLimits().ExpirySlack + round.Outage };
+        new() { Elections = [.. round.Elections, .. round.Recoveries], ExpirySlack = new LeaseLimits().ExpirySlack + round.Outage };
 }

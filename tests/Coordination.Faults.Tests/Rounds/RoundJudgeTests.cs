@@ -1,11 +1,12 @@
 using Coordination.Faults.Tests.Load;
 using Coordination.Linearizability.Histories;
+using Coordination.Linearizability.Leases;
 using Coordination.Linearizability.Store;
 using Coordination.Linearizability.Watching;
 
 namespace Coordination.Faults.Tests.Rounds;
 
-/// <summary>Hand-written histories of keys that move to a new partition. The judge must detect writes that the move loses.</summary>
+/// <summary>Hand-written histories. The judge must detect writes that a move to a new partition loses, and leases that stay.</summary>
 public sealed class RoundJudgeTests
 {
     private const long Moved = 4;
@@ -75,6 +76,41 @@ public sealed class RoundJudgeTests
         Move,
         Watch(KeySpace.Movable, (3, "z/k", "2", 3, 1), (5, "z/k", "3", 3, 2)),
         Watch(KeySpace.Movable, (3, "z/k", "2", 3, 1), (6, "z/k", "4", 3, 3)));
+
+    [Fact]
+    public void A_lease_lasts_through_two_outages_in_a_row() => JudgeLease(writes: [0, 8, 9, 25], seenAt: 26);
+
+    [Fact]
+    public void A_lease_that_stays_long_after_the_outages()
+    {
+        var violation = Assert.Throws<InvalidOperationException>(() => JudgeLease(writes: [0, 8, 9, 25], seenAt: 47));
+        Assert.Contains(LeaseJudge.NeverExpired, violation.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Judges a lease of 2 s that was granted at the start. The times are seconds.</summary>
+    private static void JudgeLease(int[] writes, int seenAt)
+    {
+        const long second = TimeSpan.TicksPerSecond;
+        var puts = writes.Select((at, index) => FormattableString.Invariant(
+            $"#{index + 1} c1 m1 {at * second} {(at * second) + 1} answered put k {index} => @{index + 2} put"));
+        LeaseRecord lease = new()
+        {
+            Lease = 7,
+            Ttl = TimeSpan.FromSeconds(2),
+            Grant = new LeaseMessage(0, 1, LeaseAnswer.Alive),
+            AttachedAt = 1,
+            Observations = [new LeaseObservation(seenAt * second, (seenAt * second) + 1, IsPresent: true)],
+        };
+        RoundRecord round = new()
+        {
+            History = StoreFormat.Parse(string.Join('\n', puts)),
+            Watches = [],
+            Leases = [lease],
+            Elections = [],
+            StoppedAt = seenAt * second,
+        };
+        new RoundJudge(round, new PartitionStories()).Judge();
+    }
 
     private static void AssertViolated(string rule, string after, StoreOperation? move = null, params SpaceWatch[] watches)
     {

@@ -7,6 +7,8 @@ namespace Coordination.Faults.Tests.Rounds;
 /// <summary>All requests of a round's clients, with their results.</summary>
 public sealed record RoundRecord
 {
+    private static readonly TimeSpan LongOutageMin = TimeSpan.FromSeconds(1);
+
     /// <summary>Gets the requests with their results.</summary>
     public required IReadOnlyList<StoreOperation> History { get; init; }
 
@@ -31,17 +33,22 @@ public sealed record RoundRecord
     /// <summary>
     /// Gets the longest time without an acknowledged write while clients were writing, in the partition with the longer outage.
     /// </summary>
-    public TimeSpan Outage => KeySpace.All.Max(OutageOf);
+    public TimeSpan Outage => TimeSpan.FromTicks(Pauses.Select(pause => pause.Length).DefaultIfEmpty().Max());
+
+    /// <summary>Gets the times at which writes were acknowledged again, after a second or more without any.</summary>
+    public IEnumerable<long> Recoveries => Pauses.Where(pause => pause.Length >= LongOutageMin.Ticks).Select(pause => pause.End);
 
     public int Acknowledged => History.Count(IsAcknowledged);
 
     public int Unknown => History.Count(operation => operation.Outcome == Outcome.Unknown);
 
-    private TimeSpan OutageOf(KeySpace space)
+    private IEnumerable<(long End, long Length)> Pauses => KeySpace.All.SelectMany(PausesOf);
+
+    private IEnumerable<(long End, long Length)> PausesOf(KeySpace space)
     {
         var writes = History.Where(operation => IsAcknowledged(operation) && space.Concerns(operation.Request));
         long[] ends = [.. writes.Select(operation => operation.End).Where(end => end <= StoppedAt).Order()];
-        return TimeSpan.FromTicks(ends.Zip(ends.Skip(1), (one, next) => next - one).DefaultIfEmpty().Max());
+        return ends.Zip(ends.Skip(1), (one, next) => (next, next - one));
     }
 
     private static bool IsAcknowledged(StoreOperation operation) => operation.Answer is { Result.IsChange: true };
