@@ -3,6 +3,7 @@ import type { Worker } from "node:worker_threads";
 import { after, now } from "../time.js";
 import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
 import type { Jobs } from "./jobs.js";
+import { awaitTable, type ProcessTable } from "./process-table.js";
 import { identify, isRunning, type Process, readSession } from "./processes.js";
 import { endThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
 
@@ -50,18 +51,19 @@ export class Child {
   }
 
   /** Returns the processes that would continue the work after an exit. An untracked one can be meant to stay, if it is detached. */
-  findSurvivors(isJob: boolean): Process[] {
+  findSurvivors(getTable: () => ProcessTable, isJob: boolean): Process[] {
     const pid = this.handle instanceof ChildProcess ? this.handle.pid : undefined;
     if (!pid || (!isJob && (!this.isCommand || readSession(pid) === pid))) {
       return [];
     }
 
     if (this.hasExited) {
-      return this.#isCutShort ? this.#findLeftovers(pid) : [];
+      return this.#isCutShort ? this.#findLeftovers(getTable(), pid) : [];
     }
 
     // One that was killed can be cleaning up.
-    return [identify(pid), ...findDescendants(pid), ...this.#findLeftovers(pid)].filter((one) => !this.#isKilled || one.pid !== pid);
+    const all = [identify(pid), ...findDescendants(pid), ...this.#findLeftovers(getTable(), pid)];
+    return all.filter((one) => !this.#isKilled || one.pid !== pid);
   }
 
   /** Called once, after its start. Its locks know of its exit before the program does. */
@@ -123,8 +125,8 @@ export class Child {
     return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
   }
 
-  #findLeftovers(pid: number): Process[] {
-    return [...this.#descendants, ...findOrphans(pid, this.mark)];
+  #findLeftovers(table: ProcessTable, pid: number): Process[] {
+    return [...this.#descendants, ...findOrphans(table, pid, this.mark)];
   }
 
   async #endDescendants(): Promise<void> {
@@ -137,6 +139,6 @@ export class Child {
     // After any other end than a kill through its object, they can be cleaning up already.
     const isDue = ({ lease, context }: Jobs) => lease.cause !== undefined || now() - exitedAt >= context.stopTimeoutMs;
     await endDescendants(
-      () => this.#findLeftovers(handle.pid!), () => this.#signal ?? (owners.some(isDue) ? "SIGTERM" : undefined));
+      async () => this.#findLeftovers(await awaitTable(), handle.pid!), () => this.#signal ?? (owners.some(isDue) ? "SIGTERM" : undefined));
   }
 }

@@ -1,13 +1,10 @@
 // Killing a process does not reach its descendants, such as the command of a shell.
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  findChildProcesses, findProcessIds, identify, isRunning, type Process, readEnvironment, readSession, sendSignal,
-} from "./processes.js";
+import { MARK, type ProcessTable } from "./process-table.js";
+import { findChildProcesses, isRunning, type Process, readEnvironment, readSession, sendSignal } from "./processes.js";
 
 export const CHECK_MS = 20;
-
-const MARK = "COORDINATION_MARK_";
 
 /** The last signal of each process that a lock waits for. A second SIGTERM could interrupt its cleanup. */
 const sent = new Map<number, NodeJS.Signals>();
@@ -28,23 +25,20 @@ export function findDescendants(parent: number): Process[] {
 }
 
 /** Returns what a process has left in its own session, or with its mark in this one. A daemon has left both sessions. */
-export function findOrphans(parent: number, mark: string | undefined): Process[] {
+export function findOrphans(table: ProcessTable, parent: number, mark: string | undefined): Process[] {
   const own = readSession(process.pid);
-  return findProcessIds().filter((pid) => {
-    const session = readSession(pid);
-    return session === parent || (mark !== undefined && session === own && readEnvironment(pid).includes(mark));
-  }).map(identify);
+  return table.filter(({ session, marks }) => session === parent || (mark !== undefined && session === own && marks.includes(mark)));
 }
 
 /**
  * Waits for the end of the processes that a search finds, and repeats that until none is left.
  * @param getSignal Returns the signal that is due. Each is sent once.
  */
-export async function endDescendants(find: () => Process[], getSignal: () => NodeJS.Signals | undefined): Promise<void> {
+export async function endDescendants(find: () => Promise<Process[]>, getSignal: () => NodeJS.Signals | undefined): Promise<void> {
   // A process shows no environment while it loads a program, so one search without a result proves nothing.
   for (let misses = 0; misses < 2; misses++) {
     await (misses > 0 ? sleep(CHECK_MS) : undefined);
-    const left = find().filter(isRunning).flatMap(withDescendants);
+    const left = (await find()).filter(isRunning).flatMap(withDescendants);
     for (; left.some(isRunning); misses = -1) {
       const signal = getSignal();
       const due = left.filter((one) => signal && ![signal, "SIGKILL"].includes(sent.get(one.pid) ?? "") && isRunning(one));
@@ -62,8 +56,12 @@ export async function endDescendants(find: () => Process[], getSignal: () => Nod
   }
 }
 
-/** Sends SIGTERM to processes and their descendants, without a wait. Those that have their signal can be cleaning up. */
-export function terminateAll(found: Process[]): void {
+/**
+ * Sends SIGTERM to processes and their descendants, without a wait. Those that have their signal can be cleaning up.
+ * @returns Whether it has sent any.
+ */
+export function terminateAll(found: Process[]): boolean {
+  const before = sent.size;
   const cleaning = new Set([...sent.keys()].flatMap(findDescendants).map(({ pid }) => pid));
   for (const { pid } of found.filter(isRunning).flatMap(withDescendants)) {
     if (!sent.has(pid) && !cleaning.has(pid)) {
@@ -71,6 +69,8 @@ export function terminateAll(found: Process[]): void {
       sendSignal(pid, "SIGTERM");
     }
   }
+
+  return sent.size > before;
 }
 
 function withDescendants(parent: Process): Process[] {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMark, endDescendants } from "./descendants.js";
-import { findProcessIds, identify, type Process, readEnvironment } from "./processes.js";
+import { awaitTable, type ProcessTable } from "./process-table.js";
+import type { Process } from "./processes.js";
 
 const SEARCH_MS = 100;
 
@@ -14,13 +15,13 @@ export class Environment {
     return { ...process.env, ...Object.fromEntries(this.#mark ? [this.#mark.split("=")] : []) };
   }
 
-  findProcesses(): Process[] {
-    return findProcessIds().filter((pid) => readEnvironment(pid).includes(this.#mark!)).map(identify);
+  findProcesses(table: ProcessTable): Process[] {
+    return table.filter(({ marks }) => marks.includes(this.#mark!));
   }
 
   /** Calls take turns, because a second search would find the commands with which a process cleans up. */
   endProcesses(): Promise<void> {
-    return (this.#ended = this.#ended.then(() => endDescendants(() => this.findProcesses(), () => "SIGTERM")));
+    return (this.#ended = this.#ended.then(() => endDescendants(async () => this.findProcesses(await awaitTable()), () => "SIGTERM")));
   }
 
   async endProcessesWhile(mayStart: () => boolean): Promise<void> {

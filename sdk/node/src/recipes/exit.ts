@@ -4,7 +4,13 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { serialize } from "node:v8";
 import type { Context } from "../context.js";
+import { now } from "../time.js";
+import { CHECK_MS, terminateAll } from "./descendants.js";
 import type { Lock } from "./lock.js";
+import { deferTable, type ProcessTable } from "./process-table.js";
+
+const QUIET_MS = 300;
+const SEARCH_MAX_MS = 2000;
 
 /** It is text, because bundlers and coverage tools rewrite functions. */
 const PROGRAM = `
@@ -36,7 +42,9 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
 export function settleAtExit(context: Context, locks: Lock[]): void {
   const held = locks.filter((lock) => lock.remainingMs > 0);
   const hasProcesses = process.getActiveResourcesInfo().includes("ProcessWrap");
-  const mayContinue = (lock: Lock) => !lock.jobs.isEmpty || (!lock.isReleasing && (hasProcesses || lock.jobs.hasUntrackedChildren));
+  const getTable = deferTable();
+  const mayContinue = ({ jobs, isReleasing }: Lock) =>
+    !jobs.isEmpty || (!isReleasing && (hasProcesses || jobs.hasUntrackedChildren(getTable)));
   if (held.some(mayContinue)) {
     context.leases.disableCrashProof();
   }
@@ -45,9 +53,24 @@ export function settleAtExit(context: Context, locks: Lock[]): void {
   const isOver = (lock: Lock) => !mayContinue(lock) && (lock.isReleasing || !lock.isScoped);
   const ended = closed.filter(isOver);
   closed.forEach((lock) => isOver(lock) || context.warnNow(`${lock.key} is left to expire, because its work may still run`));
-  locks.forEach((lock) => lock.jobs.terminateProcesses());
+  terminateCommands(locks, getTable);
   for (const { key } of ended.length === 0 || tryRun(() => release(context, ended)) ? [] : ended) {
     context.warnNow(`${key} is left to expire; release it before process.exit`);
+  }
+}
+
+/**
+ * Nothing renews the locks after an exit, so their commands must end before they expire. Threads still run, and a task whose command has
+ * failed can start another. So the search for `lock.env` repeats until it finds nothing new.
+ */
+function terminateCommands(locks: Lock[], getTable: () => ProcessTable): void {
+  const hasSignalled = terminateAll(locks.flatMap((lock) => lock.jobs.findSurvivors(getTable)));
+  const marked = hasSignalled ? locks.filter((lock) => lock.jobs.hasEnvironment) : [];
+  const deadline = now() + SEARCH_MAX_MS;
+  for (let lastFound = now(); marked.length > 0 && now() < Math.min(lastFound + QUIET_MS, deadline);) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CHECK_MS);
+    const getNext = deferTable();
+    lastFound = terminateAll(marked.flatMap((lock) => lock.jobs.findMarked(getNext))) ? now() : lastFound;
   }
 }
 

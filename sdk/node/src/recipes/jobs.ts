@@ -8,8 +8,9 @@ import { Condition } from "../signals.js";
 import { after, now } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
-import { terminateAll } from "./descendants.js";
 import { Environment } from "./environment.js";
+import type { ProcessTable } from "./process-table.js";
+import type { Process } from "./processes.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -50,8 +51,13 @@ export class Jobs {
   }
 
   /** Whether a process or worker thread runs that is no job, but has the lock's `env`, or has started while the lock was held. */
-  get hasUntrackedChildren(): boolean {
-    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child)) || Boolean(this.#environment?.findProcesses().length);
+  hasUntrackedChildren(getTable: () => ProcessTable): boolean {
+    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child)) || this.findMarked(getTable).length > 0;
+  }
+
+  /** Returns the processes with the lock's `env`. */
+  findMarked(getTable: () => ProcessTable): Process[] {
+    return this.#environment?.findProcesses(getTable()) ?? [];
   }
 
   /** From the first call on, a process that survives a crash can start at any time. */
@@ -139,10 +145,9 @@ export class Jobs {
     void this.#environment?.endProcessesWhile(() => !this.#isClosed && mayWorkRun());
   }
 
-  /** Called at the exit of the process. Nothing renews the lock then, so its commands must end before it expires. */
-  terminateProcesses(): void {
-    const survivors = [...this.#children].flatMap((child) => child.findSurvivors(this.#kept.has(child)));
-    terminateAll([...survivors, ...(this.#environment?.findProcesses() ?? [])]);
+  /** Returns the processes that would continue the work after an exit. */
+  findSurvivors(getTable: () => ProcessTable): Process[] {
+    return [...[...this.#children].flatMap((child) => child.findSurvivors(getTable, this.#kept.has(child))), ...this.findMarked(getTable)];
   }
 
   /** Called when the holder's function has failed. It can have stopped its commands in a way that the client does not see. */

@@ -27,7 +27,7 @@ export async function endThreadCommands(since: number): Promise<void> {
       await sleep(CHECK_MS);
     }
 
-    await (isInherited(command) ? endDescendants(() => [command], () => "SIGTERM") : undefined);
+    await (isInherited(command) ? endDescendants(async () => [command], () => "SIGTERM") : undefined);
   };
 
   await Promise.all((isMainThread ? findChildProcesses(process.pid) : []).filter((one) => isCommand(one, since)).map(end));

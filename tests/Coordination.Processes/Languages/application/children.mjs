@@ -1,8 +1,9 @@
 // The child processes and worker threads of a lock's work in Node.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { exec, execFile, spawn } from "node:child_process";
-import { on, once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { on, once, setMaxListeners } from "node:events";
+import fs, { mkdtempSync, rmSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir, uptime } from "node:os";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
@@ -377,6 +378,48 @@ await runCase({
     cleanup.on("error", () => {}).write("alive");
     equal(`${(await Promise.race([once(cleanup, "data"), once(cleanup, "close")]))[0]}`, "alive");
     await once(cleanup.end(), "close");
+  },
+
+  /** Locks that end together share their searches. One for each would block the renewals of all. */
+  async crowd() {
+    const [count, stop, { readdirSync }] = [60, new AbortController(), fs];
+    let searches = 0;
+
+    // A search is as slow as on a host with thousands of processes.
+    const search = () => (searches++, Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100));
+    fs.readdirSync = (path, ...rest) => (path === "/proc" && search(), readdirSync(path, ...rest));
+    syncBuiltinESMExports();
+    setMaxListeners(0, stop.signal);
+    const calls = [];
+    for (let index = 0; index < count; index++) {
+      const work = (lock) => (index % 2 === 0 ? lock.env && stopped(lock) : run(lock, "exec sleep 600"));
+      await new Promise((resolve) => calls.push(client.withLock(`${name}-${index}`, (lock) => (resolve(), work(lock)), stop)));
+    }
+
+    stop.abort();
+    await Promise.allSettled(calls);
+    ok(searches > 0 && searches < count / 2, `${searches} searches`);
+  },
+
+  /** Threads run during an exit. The signal makes a task fail, and it tries another command. */
+  async fallback() {
+    const task = `
+      const { execSync } = require("node:child_process");
+      const { command, env } = require("node:worker_threads").workerData;
+      try { execSync(command, { env, stdio: "ignore" }); } catch { execSync(command, { env, stdio: "ignore" }); }`;
+    const call = runProgram(`
+      import { read, readSync } from "node:fs";
+      import { Worker } from "node:worker_threads";
+      const { env } = await new Client({ endpoints: "${endpoints}" }).lock("${name}");
+      new Worker(${JSON.stringify(task)}, { eval: true, execArgv: [], workerData: { command: ${JSON.stringify(script())}, env } });
+
+      // The first pause of the exit lasts until the second command runs.
+      Atomics.wait = () => readSync(0, Buffer.alloc(1));
+      process.on("exit", Atomics.wait);
+      read(0, () => process.exit());`);
+    await connected();
+    const [second] = await Promise.all([connected(), call.child.stdin.write("exit")]);
+    await Promise.all([call, once(second, "close"), call.child.stdin.end()]);
   },
 
   /** A fork is older than the lock, whose listener kills it. */
