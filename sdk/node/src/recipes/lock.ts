@@ -137,7 +137,9 @@ export class Lock implements AsyncDisposable {
   track<T>(job: PromiseWithChild<T> | (() => PromiseWithChild<T>)): PromiseWithChild<T>;
   track<T>(job: PromiseLike<T> | (() => PromiseLike<T>)): Promise<T>;
   track(job: Job | (() => Job)): Job {
-    return this.jobs.track(typeof job === "function" ? () => runInFlow(this, () => job()) : job);
+    const tracked = this.jobs.track(typeof job === "function" ? () => runInFlow(this, () => job()) : job);
+    this.#stopCommands();
+    return tracked;
   }
 
   /**

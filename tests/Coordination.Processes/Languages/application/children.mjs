@@ -401,6 +401,17 @@ await runCase({
     ok(searches > 0 && searches < count / 2, `${searches} searches`);
   },
 
+  /** Between two steps, a lost lock has no job. The second step uses the variables that the first has read. */
+  async steps() {
+    const [worker, lock] = [startThread(), await client.lock(name)];
+    const { env } = lock;
+    await Promise.all([stopped(lock), remove(lock)]);
+    await client.withLock(`${name}-2`, async () => equal(await other.tryLock(`${name}-2`, { waitMs: 500 }), null));
+    const step = () => (worker.postMessage({ command: "exec sleep 600", env, isReported: true }), once(worker, "message"));
+    equal((await lock.track(step))[0], "SIGTERM");
+    await Promise.all([lock.release(), worker.terminate()]);
+  },
+
   /** Threads run during an exit. The signal makes a task fail, and it tries another command. */
   async fallback() {
     const task = `
