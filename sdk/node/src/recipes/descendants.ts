@@ -42,8 +42,7 @@ export async function endDescendants(find: () => Promise<Process[]>, getSignal: 
     for (; left.some(isRunning); misses = -1) {
       const signal = getSignal();
       const due = left.filter((one) => signal && ![signal, "SIGKILL"].includes(sent.get(one.pid) ?? "") && isRunning(one));
-      const all = new Map(due.flatMap(withDescendants).map((one) => [one.pid, one]));
-      for (const one of all.values()) {
+      for (const one of expandParentsFirst(due)) {
         sent.set(one.pid, signal!);
         sendSignal(one.pid, signal!);
         left.push(one);
@@ -63,7 +62,7 @@ export async function endDescendants(find: () => Promise<Process[]>, getSignal: 
 export function terminateAll(found: Process[]): boolean {
   const before = sent.size;
   const cleaning = new Set([...sent.keys()].flatMap(findDescendants).map(({ pid }) => pid));
-  for (const { pid } of found.filter(isRunning).flatMap(withDescendants)) {
+  for (const { pid } of expandParentsFirst(found.filter(isRunning))) {
     if (!sent.has(pid) && !cleaning.has(pid)) {
       sent.set(pid, "SIGTERM");
       sendSignal(pid, "SIGTERM");
@@ -71,6 +70,14 @@ export function terminateAll(found: Process[]): boolean {
   }
 
   return sent.size > before;
+}
+
+/** Adds the descendants. A search can find a command before its script, which would then run its next step. */
+function expandParentsFirst(found: Process[]): Process[] {
+  const trees = found.map(withDescendants);
+  const below = new Set(trees.flatMap((tree) => tree.slice(1)).map(({ pid }) => pid));
+  const roots = trees.filter(([root]) => !below.has(root!.pid));
+  return [...new Map([...roots, ...trees].flat().map((one) => [one.pid, one])).values()];
 }
 
 function withDescendants(parent: Process): Process[] {

@@ -401,6 +401,17 @@ await runCase({
     ok(searches > 0 && searches < count / 2, `${searches} searches`);
   },
 
+  /** A script gets its signal before its command. Otherwise it could run its next step. Their ids can have any order. */
+  async order() {
+    const [worker, signalled, { readdirSync }, { kill }] = [startThread(), [], fs, process];
+    fs.readdirSync = (path, ...rest) => (path === "/proc" ? readdirSync(path).sort((a, b) => b - a) : readdirSync(path, ...rest));
+    syncBuiltinESMExports();
+    process.kill = (pid, signal) => (signalled.push(fs.readFileSync(`/proc/${pid}/comm`, "utf8").trim()), kill(pid, signal));
+    await client.withLock(name, ({ env }) => (worker.postMessage({ command: script(), env }), connected()));
+    equal(signalled[0], "sh");
+    await worker.terminate();
+  },
+
   /** Between two steps, a lost lock has no job. The second step uses the variables that the first has read. */
   async steps() {
     const [worker, lock] = [startThread(), await client.lock(name)];
