@@ -1,10 +1,12 @@
 // Killing a process does not reach its descendants, such as the command of a shell.
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { now } from "../time.js";
 import { MARK, type ProcessTable } from "./process-table.js";
 import { findChildProcesses, isRunning, type Process, readEnvironment, readSession, sendSignal } from "./processes.js";
 
 export const CHECK_MS = 20;
+export const SEARCH_MS = 100;
 
 /** The last signal of each process that a lock waits for. A second SIGTERM could interrupt its cleanup. */
 const sent = new Map<number, NodeJS.Signals>();
@@ -33,13 +35,16 @@ export function findOrphans(table: ProcessTable, parent: number, mark: string | 
 /**
  * Waits for the end of the processes that a search finds, and repeats that until none is left.
  * @param getSignal Returns the signal that is due. Each is sent once.
+ * @param searchMs The time between further searches during the wait.
  */
-export async function endDescendants(find: () => Promise<Process[]>, getSignal: () => NodeJS.Signals | undefined): Promise<void> {
+export async function endDescendants(
+  find: () => Promise<Process[]>, getSignal: () => NodeJS.Signals | undefined, searchMs = Infinity,
+): Promise<void> {
   // A process shows no environment while it loads a program, so one search without a result proves nothing.
   for (let misses = 0; misses < 2; misses++) {
     await (misses > 0 ? sleep(CHECK_MS) : undefined);
     const left = (await find()).filter(isRunning).flatMap(withDescendants);
-    for (; left.some(isRunning); misses = -1) {
+    for (let searchedAt = now(); left.some(isRunning); misses = -1) {
       const signal = getSignal();
       const due = left.filter((one) => signal && ![signal, "SIGKILL"].includes(sent.get(one.pid) ?? "") && isRunning(one));
       for (const one of expandParentsFirst(due)) {
@@ -49,6 +54,10 @@ export async function endDescendants(find: () => Promise<Process[]>, getSignal: 
       }
 
       await sleep(CHECK_MS);
+      if (now() - searchedAt >= searchMs) {
+        left.push(...withoutCleanups(await find(), left));
+        searchedAt = now();
+      }
     }
 
     left.forEach(({ pid }) => sent.delete(pid));
@@ -70,6 +79,12 @@ export function terminateAll(found: Process[]): boolean {
   }
 
   return sent.size > before;
+}
+
+/** What a process starts after its signal is its cleanup. */
+function withoutCleanups(found: Process[], signalled: Process[]): Process[] {
+  const known = new Set(signalled.filter(isRunning).flatMap(withDescendants).map(({ pid }) => pid));
+  return found.filter(({ pid }) => !known.has(pid));
 }
 
 /** Adds the descendants. A search can find a command before its script, which would then run its next step. */

@@ -1,9 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { createMark, endDescendants } from "./descendants.js";
+import { createMark, endDescendants, SEARCH_MS } from "./descendants.js";
 import { awaitTable, type ProcessTable } from "./process-table.js";
 import type { Process } from "./processes.js";
-
-const SEARCH_MS = 100;
 
 /** The variables of `lock.env`. A process that has them belongs to the lock, whatever has started it. */
 export class Environment {
@@ -21,7 +19,8 @@ export class Environment {
 
   /** Calls take turns, because a second search would find the commands with which a process cleans up. */
   endProcesses(): Promise<void> {
-    return (this.#ended = this.#ended.then(() => endDescendants(async () => this.findProcesses(await awaitTable()), () => "SIGTERM")));
+    const find = async () => this.findProcesses(await awaitTable());
+    return (this.#ended = this.#ended.then(() => endDescendants(find, () => "SIGTERM", SEARCH_MS)));
   }
 
   async endProcessesWhile(mayStart: () => boolean): Promise<void> {

@@ -412,6 +412,25 @@ await runCase({
     await worker.terminate();
   },
 
+  /** A queued task starts its command while that of another task cleans up. */
+  async queued() {
+    const [worker, lock] = [startThread(), await client.lock(name)];
+    const { env } = lock;
+    lock.track(once(server, "done"));
+    const socket = `/dev/tcp/127.0.0.1/${server.address().port}`;
+    worker.postMessage({ command: `exec bash -c "trap 'cat <>${socket} >&0; exit' TERM; cat <${socket}"`, env });
+    await connected();
+    const [cleanup] = await Promise.all([connected(), remove(lock)]);
+    worker.postMessage({ command: "exec sleep 600", env, isReported: true });
+    equal((await once(worker, "message"))[0], "SIGTERM");
+
+    // The cleanup continues. It returns what the test sends.
+    cleanup.on("error", () => {}).write("alive");
+    equal(`${(await Promise.race([once(cleanup, "data"), once(cleanup, "close")]))[0]}`, "alive");
+    server.emit("done");
+    await Promise.all([once(cleanup.end(), "close"), lock.release(), worker.terminate()]);
+  },
+
   /** Between two steps, a lost lock has no job. The second step uses the variables that the first has read. */
   async steps() {
     const [worker, lock] = [startThread(), await client.lock(name)];
