@@ -42,7 +42,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [Theory, InlineData("cancelled"), InlineData("options"), InlineData("bystanders"), InlineData("shells"), InlineData("unreferenced")]
     [InlineData("successors"), InlineData("interrupted"), InlineData("pool"), InlineData("forks"), InlineData("spared")]
     [InlineData("crash"), InlineData("abandoned"), InlineData("environment"), InlineData("blocked"), InlineData("survivors")]
-    [InlineData("crowd"), InlineData("steps"), InlineData("fallback"), InlineData("order"), InlineData("queued")]
+    [InlineData("crowd"), InlineData("steps"), InlineData("fallback"), InlineData("order"), InlineData("queued"), InlineData("block")]
     public async Task A_case_with_child_processes_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "children.mjs", name, Endpoints)).Errors);
 

@@ -1,5 +1,6 @@
-// A flow is the function of `withLock`, `runAsLeader` or `track`, or a listener of a lock, with everything that it calls or starts.
-// Its children belong to its locks. A waiter publishes the locks of its flow, so that the doctor can find deadlocks.
+// A flow is the function of `withLock`, `runAsLeader` or `track`, the block of `await using`, or a listener of a lock, with everything
+// that it calls or starts. Its children belong to its locks. A waiter publishes the locks of its flow, so that the doctor can find
+// deadlocks.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Lock } from "./lock.js";
 
@@ -10,7 +11,12 @@ const flow = new AsyncLocalStorage<Lock[]>();
 
 /** Runs the work of a lock in a flow that also has the caller's locks. */
 export function runInFlow<T>(lock: Lock, work: (lock: Lock) => T): T {
-  return flow.run([...findLocks().filter((one) => one !== lock).slice(1 - HOLDS_MAX), lock], work, lock);
+  return flow.run(extendFlow(lock), work, lock);
+}
+
+/** Makes the rest of the calling function the work of a lock. */
+export function enterFlow(lock: Lock): void {
+  flow.enterWith(extendFlow(lock));
 }
 
 /** Calls the listeners of a lock. They have nothing to do with the locks of the caller. */
@@ -35,6 +41,10 @@ export function findHolds(): Record<string, string> | undefined {
   }
 
   return holds.length > 0 ? Object.fromEntries(holds) : undefined;
+}
+
+function extendFlow(lock: Lock): Lock[] {
+  return [...findLocks().filter((one) => one !== lock).slice(1 - HOLDS_MAX), lock];
 }
 
 /** Returns the locks that the caller's flow holds. */

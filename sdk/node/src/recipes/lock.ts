@@ -4,7 +4,7 @@ import { CoordinationError, LockLostError } from "../errors.js";
 import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
 import { signalOwners } from "./children.js";
-import { runInFlow, runListeners } from "./flow.js";
+import { enterFlow, runInFlow, runListeners } from "./flow.js";
 import { type Job, Jobs } from "./jobs.js";
 import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
@@ -157,6 +157,7 @@ export class Lock implements AsyncDisposable {
   /** `await using` reads this when its scope begins. */
   get [Symbol.asyncDispose](): () => Promise<void> {
     this.isScoped = true;
+    enterFlow(this);
     return () => this.release();
   }
 

@@ -431,6 +431,21 @@ await runCase({
     await Promise.all([once(cleanup.end(), "close"), lock.release(), worker.terminate()]);
   },
 
+  /** The block of `await using` is work, like the function of `withLock`. Its caller is not. */
+  async block() {
+    const work = async () => {
+      await using _ = await client.lock(name);
+      const child = exec(script('trap "" TERM;'));
+      await Promise.all([once(child, "exit"), once(server, "timeout").then(() => child.kill())]);
+    };
+    const [call, connection] = [work(), await connected()];
+    const [foreign, foreignConnection] = [exec(script('trap "" TERM;')), await connected()];
+    foreign.kill();
+    server.emit("timeout");
+    await assertHeldUntil(call, () => connection.end());
+    await once(foreignConnection.end(), "close");
+  },
+
   /** Between two steps, a lost lock has no job. The second step uses the variables that the first has read. */
   async steps() {
     const [worker, lock] = [startThread(), await client.lock(name)];
