@@ -1,4 +1,5 @@
 import { ChildProcess } from "node:child_process";
+import { setImmediate } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { after, now } from "../time.js";
 import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
@@ -106,6 +107,15 @@ export class Child {
     if (!this.hasExited && this.isEndedBy(signal)) {
       this.#isKilled = true;
       this.cutShort();
+      this.checkLoss();
+    }
+  }
+
+  /** A killed shell can wait for its command before it runs its trap. After a loss, there is no time for that. */
+  checkLoss(): void {
+    if (this.#isKilled && !this.hasExited && [...this.owners].some((jobs) => jobs.isLost)) {
+      // Its own signal comes first, so that it starts no further command.
+      void setImmediate([...this.#descendants]).then((known) => endDescendants(async () => known, () => "SIGTERM"));
     }
   }
 
@@ -120,7 +130,7 @@ export class Child {
     this.owners.forEach((jobs) => jobs.keep(this));
   }
 
-  /** Waits for its exit. It can stop its descendants in its own way, so they get their signal only then. */
+  /** Waits for its exit. It can stop its descendants in its own way, so they get their signal only then, or at a loss. */
   untilEnded(): Promise<void> {
     return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
   }
@@ -137,7 +147,7 @@ export class Child {
     }
 
     // After any other end than a kill through its object, they can be cleaning up already.
-    const isDue = ({ lease, context }: Jobs) => lease.cause !== undefined || now() - exitedAt >= context.stopTimeoutMs;
+    const isDue = ({ isLost, context }: Jobs) => isLost || now() - exitedAt >= context.stopTimeoutMs;
     await endDescendants(
       async () => this.#findLeftovers(await awaitTable(), handle.pid!), () => this.#signal ?? (owners.some(isDue) ? "SIGTERM" : undefined));
   }

@@ -38,12 +38,17 @@ export class Jobs {
   readonly #kept = new Set<Child>();
   #environment: Environment | undefined;
   #isClosed = false;
+  #isLost = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
   constructor(readonly context: Context, readonly key: string, readonly lease: Lease, readonly isStop: (error: unknown) => boolean) {}
 
   get isEmpty(): boolean {
     return this.#running.size === 0;
+  }
+
+  get isLost(): boolean {
+    return this.#isLost || this.lease.cause !== undefined;
   }
 
   get hasEnvironment(): boolean {
@@ -138,6 +143,12 @@ export class Jobs {
   /** Called before the lock's signal cancels the work. A listener can stop a tracked child in any way, such as a message. */
   cutShort(): void {
     this.#kept.forEach((child) => child.cutShort());
+  }
+
+  /** Called at a loss, before the lock's signal. */
+  lose(): void {
+    this.#isLost = true;
+    this.#kept.forEach((child) => child.checkLoss());
   }
 
   /** Called when the work must stop. Ends the processes with the lock's `env`, also those that start later. */

@@ -212,6 +212,7 @@ export class Lock implements AsyncDisposable {
 
   #lose(): void {
     const loss = (this.loss = new LockLostError(this.position.loss));
+    this.jobs.lose();
     this.stop(loss);
     this.#explaining = explainLoss(this.position, loss);
 

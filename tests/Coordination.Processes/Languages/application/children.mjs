@@ -446,6 +446,22 @@ await runCase({
     await once(foreignConnection.end(), "close");
   },
 
+  /** A shell runs its trap only after its command. A loss cannot wait for that, also if a cancellation precedes it. */
+  async trapped() {
+    for (const isCancelled of [false, true]) {
+      const [stop, { promise: held, resolve }] = [new AbortController(), Promise.withResolvers()];
+      const call = client.withLock(name, (lock) => (resolve(lock), run(lock, `trap exit TERM; ${script()}`)), stop);
+      const [lock, connection] = await Promise.all([held, connected()]);
+      if (isCancelled) {
+        stop.abort();
+        equal(await other.tryLock(name, { waitMs: 250 }), null);
+        ok(!connection.readableEnded);
+      }
+
+      await Promise.all([once(connection, "close"), rejects(call), remove(lock)]);
+    }
+  },
+
   /** Between two steps, a lost lock has no job. The second step uses the variables that the first has read. */
   async steps() {
     const [worker, lock] = [startThread(), await client.lock(name)];
