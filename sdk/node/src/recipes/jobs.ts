@@ -151,8 +151,8 @@ export class Jobs {
     this.#kept.forEach((child) => child.checkLoss());
   }
 
-  /** Called when the work must stop. Ends the processes with the lock's `env`, also those that start later. */
-  stopCommands(mayWorkRun: () => boolean): void {
+  /** Called when the work must stop. Ends the processes with the lock's `env`, also those that start before the release. */
+  stopCommands(mayWorkRun = () => true): void {
     void this.#environment?.endProcessesWhile(() => !this.#isClosed && mayWorkRun());
   }
 

@@ -137,9 +137,7 @@ export class Lock implements AsyncDisposable {
   track<T>(job: PromiseWithChild<T> | (() => PromiseWithChild<T>)): PromiseWithChild<T>;
   track<T>(job: PromiseLike<T> | (() => PromiseLike<T>)): Promise<T>;
   track(job: Job | (() => Job)): Job {
-    const tracked = this.jobs.track(typeof job === "function" ? () => runInFlow(this, () => job()) : job);
-    this.#stopCommands();
-    return tracked;
+    return this.jobs.track(typeof job === "function" ? () => runInFlow(this, () => job()) : job);
   }
 
   /**
@@ -178,7 +176,7 @@ export class Lock implements AsyncDisposable {
   /** A signal cannot be sent to a worker, whose task can also start a command later. */
   #stopCommands(): void {
     if (this.#stopped) {
-      this.jobs.stopCommands(() => this.isScoped || !this.jobs.isEmpty);
+      this.jobs.stopCommands();
     }
   }
 

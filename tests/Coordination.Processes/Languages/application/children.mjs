@@ -462,14 +462,14 @@ await runCase({
     }
   },
 
-  /** Between two steps, a lost lock has no job. The second step uses the variables that the first has read. */
+  /** A lost lock has neither a scope nor a job. A later step uses the variables that an earlier one has read. */
   async steps() {
     const [worker, lock] = [startThread(), await client.lock(name)];
     const { env } = lock;
     await Promise.all([stopped(lock), remove(lock)]);
     await client.withLock(`${name}-2`, async () => equal(await other.tryLock(`${name}-2`, { waitMs: 500 }), null));
-    const step = () => (worker.postMessage({ command: "exec sleep 600", env, isReported: true }), once(worker, "message"));
-    equal((await lock.track(step))[0], "SIGTERM");
+    worker.postMessage({ command: "exec sleep 600", env, isReported: true });
+    equal((await once(worker, "message"))[0], "SIGTERM");
     await Promise.all([lock.release(), worker.terminate()]);
   },
 
