@@ -43,7 +43,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("successors"), InlineData("interrupted"), InlineData("pool"), InlineData("forks"), InlineData("spared")]
     [InlineData("crash"), InlineData("abandoned"), InlineData("environment"), InlineData("blocked"), InlineData("survivors")]
     [InlineData("crowd"), InlineData("steps"), InlineData("fallback"), InlineData("order"), InlineData("queued"), InlineData("block")]
-    [InlineData("trapped")]
+    [InlineData("trapped"), InlineData("starting")]
     public async Task A_case_with_child_processes_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "children.mjs", name, Endpoints)).Errors);
 

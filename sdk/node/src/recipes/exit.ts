@@ -60,12 +60,12 @@ export function settleAtExit(context: Context, locks: Lock[]): void {
 }
 
 /**
- * Nothing renews the locks after an exit, so their commands must end before they expire. Threads still run, and a task whose command has
- * failed can start another. So the search for `lock.env` repeats until it finds nothing new.
+ * Nothing renews the locks after an exit, so their commands must end before they expire. Threads still run, and can start a first
+ * command, or another after a failure. So the search for `lock.env` repeats until it finds nothing new.
  */
 function terminateCommands(locks: Lock[], getTable: () => ProcessTable): void {
-  const hasSignalled = terminateAll(locks.flatMap((lock) => lock.jobs.findSurvivors(getTable)));
-  const marked = hasSignalled ? locks.filter((lock) => lock.jobs.hasEnvironment) : [];
+  terminateAll(locks.flatMap((lock) => lock.jobs.findSurvivors(getTable)));
+  const marked = locks.filter((lock) => lock.jobs.hasEnvironment);
   const deadline = now() + SEARCH_MAX_MS;
   for (let lastFound = now(); marked.length > 0 && now() < Math.min(lastFound + QUIET_MS, deadline);) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CHECK_MS);

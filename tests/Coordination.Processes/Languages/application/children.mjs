@@ -494,6 +494,26 @@ await runCase({
     await Promise.all([call, once(second, "close"), call.child.stdin.end()]);
   },
 
+  /** A thread starts its first command during an exit. */
+  async starting() {
+    const call = runProgram(`
+      import { readSync } from "node:fs";
+      import { Worker } from "node:worker_threads";
+      const { env } = await new Client({ endpoints: "${endpoints}" }).lock("${name}");
+      const worker = new Worker(${JSON.stringify(WORKER)}, { eval: true, execArgv: [] });
+      await new Promise((resolve) => worker.once("online", resolve));
+
+      // The first pause of the exit lasts until the command runs.
+      Atomics.wait = () => {
+        Atomics.wait = () => {};
+        worker.postMessage({ command: ${JSON.stringify(script())}, env });
+        readSync(0, Buffer.alloc(1));
+      };
+      process.on("exit", () => Atomics.wait());
+      process.exit();`);
+    await Promise.all([call, once(await connected(), "close"), call.child.stdin.end()]);
+  },
+
   /** A fork is older than the lock, whose listener kills it. */
   async forks() {
     const [fork, cancel] = [startFork(), new AbortController()];
