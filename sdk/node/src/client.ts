@@ -4,7 +4,7 @@ import { CoordinationError, LockBusyError } from "./errors.js";
 import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
 import { Caller } from "./recipes/caller.js";
 import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
-import { runInFlow } from "./recipes/flow.js";
+import { expectInFlow, runInFlow } from "./recipes/flow.js";
 import { findHolder, type LockHolder, nameCandidate } from "./recipes/holder.js";
 import { Holds } from "./recipes/holds.js";
 import type { Lock } from "./recipes/lock.js";
@@ -46,12 +46,12 @@ export class Client implements AsyncDisposable {
 
   /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
-    return (await this.#acquire(name, undefined, Infinity, options, new Caller("lock")))!;
+    return (await expectInFlow(this.#acquire(name, undefined, Infinity, options, new Caller("lock"))))!;
   }
 
   /** Acquires the lock if it becomes available within `waitMs` (0). Returns null if another process still holds it. */
   async tryLock(name: string, options: LockOptions & { waitMs?: number } = {}): Promise<Lock | null> {
-    return this.#acquire(name, undefined, options.waitMs ?? 0, options, new Caller("tryLock"));
+    return expectInFlow(this.#acquire(name, undefined, options.waitMs ?? 0, options, new Caller("tryLock")));
   }
 
   /** Returns the holder of a lock, or null. The lock can have another holder when the call returns. */

@@ -40,12 +40,21 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
 
     [Theory, InlineData("cancelled"), InlineData("options"), InlineData("bystanders"), InlineData("shells"), InlineData("unreferenced")]
-    [InlineData("successors"), InlineData("interrupted"), InlineData("pool"), InlineData("forks"), InlineData("spared")]
-    [InlineData("crash"), InlineData("abandoned"), InlineData("environment"), InlineData("blocked"), InlineData("survivors")]
-    [InlineData("crowd"), InlineData("steps"), InlineData("fallback"), InlineData("order"), InlineData("queued"), InlineData("block")]
-    [InlineData("trapped"), InlineData("starting")]
+    [InlineData("successors"), InlineData("interrupted"), InlineData("block"), InlineData("plain"), InlineData("synchronous")]
+    [InlineData("abandoned"), InlineData("spared")]
     public async Task A_case_with_child_processes_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "children.mjs", name, Endpoints)).Errors);
+
+    [Theory, InlineData("pool"), InlineData("forks"), InlineData("thread"), InlineData("environment"), InlineData("blocked")]
+    [InlineData("queued"), InlineData("steps"), InlineData("late"), InlineData("opaque")]
+    public async Task A_case_with_a_pool_passes_in_Node(string name) =>
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "pools.mjs", name, Endpoints)).Errors);
+
+    [Theory, InlineData("expiry"), InlineData("renewed"), InlineData("stubborn"), InlineData("trapped"), InlineData("once")]
+    [InlineData("survivors"), InlineData("starting"), InlineData("crash"), InlineData("replaced"), InlineData("inside")]
+    [InlineData("crowd"), InlineData("order")]
+    public async Task A_case_with_the_guard_passes_in_Node(string name) =>
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "guard.mjs", name, Endpoints)).Errors);
 
     [Theory, InlineData("commonjs"), InlineData("node16"), InlineData("nodenext")]
     public async Task TypeScript_compiles_and_loads_the_package(string setting)

@@ -1,35 +1,46 @@
 import { ChildProcess } from "node:child_process";
-import { setImmediate } from "node:timers/promises";
-import type { Worker } from "node:worker_threads";
-import { after, now } from "../time.js";
-import { endDescendants, findDescendants, findOrphans } from "./descendants.js";
+import { isMainThread, type Worker } from "node:worker_threads";
+import { findDescendants, type Process, readStatus, readUptime } from "../guard/processes.js";
+import { after } from "../time.js";
 import type { Jobs } from "./jobs.js";
-import { awaitTable, type ProcessTable } from "./process-table.js";
-import { identify, isRunning, type Process, readSession } from "./processes.js";
-import { endThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
+import { findThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
+import { type Instructions, Watch } from "./watch.js";
 
 /** Other signals, such as SIGHUP, need not end a process. */
 const END_SIGNALS = /^(SIGTERM|SIGKILL|SIGINT|SIGQUIT|15|9|2|3)$/i;
 
+/** Why a child belongs to a lock: the program has said so, or it has started in the lock's flow, before or after a loss. */
+type Role = "declared" | "work" | "cleanup";
+
+/** What is known about a child whose start was observed. */
+export interface Start {
+  /** The signals in its options. */
+  signals?: AbortSignal[];
+  mark?: string;
+  /** The id that Linux has given to a worker thread. */
+  thread?: number;
+}
+
 /** A process or worker thread. If it is cut short, it keeps its locks until it has ended, and all the processes that it has started. */
 export class Child {
-  readonly owners = new Set<Jobs>();
+  readonly #owners = new Map<Jobs, Role>();
+  readonly #watch = new Watch(() => this.#instruct());
   readonly #descendants: Process[] = [];
+  readonly #isWorker: boolean;
+  #own: Process | undefined;
   #exited = Promise.resolve();
   #ended: Promise<void> | undefined;
   #isCutShort = false;
+  #isSignalled = false;
   #isKilled = false;
-  /** The signal that its descendants have missed. */
-  #signal: NodeJS.Signals | undefined;
+  /** Whether only the child itself has had a signal, and not its descendants. */
+  #isSignalledAlone = false;
+  #stopAt: number | undefined;
 
-  /**
-   * @param number The count of earlier starts.
-   * @param signals The signals in its options.
-   * @param mark The variable in its environment.
-   */
-  constructor(
-    readonly handle: ChildProcess | Worker, readonly number: number, readonly signals: AbortSignal[] = [], readonly mark?: string,
-  ) {}
+  /** @param number The count of earlier starts. */
+  constructor(readonly handle: ChildProcess | Worker, readonly number: number, readonly start: Start = {}) {
+    this.#isWorker = !(handle instanceof ChildProcess) || handle.connected;
+  }
 
   get name(): string {
     return this.handle instanceof ChildProcess ? `the process ${this.handle.spawnfile} (${this.handle.pid})` : "a worker thread";
@@ -44,111 +55,124 @@ export class Child {
   /** Whether it is a process that the program waits for. Helpers and the workers of pools can be idle. */
   get isCommand(): boolean {
     const native = Reflect.get(this.handle, "_handle") as { hasRef?(): boolean } | undefined;
-    return this.handle instanceof ChildProcess && !this.handle.connected && native?.hasRef?.() !== false;
+    return !this.#isWorker && native?.hasRef?.() !== false;
   }
 
   get isTerminatedThread(): boolean {
-    return !(this.handle instanceof ChildProcess) && this.#isKilled;
+    return !(this.handle instanceof ChildProcess) && this.#isSignalled;
   }
 
-  /** Returns the processes that would continue the work after an exit. An untracked one can be meant to stay, if it is detached. */
-  findSurvivors(getTable: () => ProcessTable, isJob: boolean): Process[] {
-    const pid = this.handle instanceof ChildProcess ? this.handle.pid : undefined;
-    if (!pid || (!isJob && (!this.isCommand || readSession(pid) === pid))) {
-      return [];
-    }
+  get #pid(): number | undefined {
+    return this.handle instanceof ChildProcess ? this.handle.pid : undefined;
+  }
 
-    if (this.hasExited) {
-      return this.#isCutShort ? this.#findLeftovers(getTable(), pid) : [];
-    }
+  /** Returns whether it must not outlive a lock. */
+  isWorkOf(jobs: Jobs): boolean {
+    const role = this.#owners.get(jobs);
+    return role === "declared" || (role === "work" && this.isCommand);
+  }
 
-    // One that was killed can be cleaning up.
-    const all = [identify(pid), ...findDescendants(pid), ...this.#findLeftovers(getTable(), pid)];
-    return all.filter((one) => !this.#isKilled || one.pid !== pid);
+  addOwner(jobs: Jobs, isDeclared: boolean): void {
+    this.#owners.set(jobs, isDeclared ? "declared" : this.#owners.get(jobs) ?? (jobs.acceptsWork ? "work" : "cleanup"));
+    this.update();
+  }
+
+  removeOwner(jobs: Jobs): void {
+    this.#owners.delete(jobs);
+    this.update();
+  }
+
+  /** Tells the guard about a change. */
+  update(): void {
+    this.#watch.setLocks([...this.#owners].filter(([, role]) => role !== "cleanup").map(([jobs]) => jobs.deadline));
   }
 
   /** Called once, after its start. Its locks know of its exit before the program does. */
   followExit(onExit: () => void): void {
-    const { handle } = this;
-    const leave = () => {
-      this.owners.forEach((jobs) => jobs.disown(this));
-      onExit();
-    };
+    const [{ handle }, pid] = [this, this.#pid];
     if (this.hasExited) {
-      leave();
+      onExit();
       return;
     }
 
-    const isProcess = handle instanceof ChildProcess;
-    const isWorker = !isProcess || handle.connected;
-    void (isProcess && mainProcesses.add(handle.pid!));
+    void (pid && mainProcesses.add(pid));
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
-      // The workers of a pool also exit with 0 in the middle of a task.
-      void ((code === 0 && !isWorker) || this.cutShort());
-      void (isProcess ? mainProcesses.delete(handle.pid!) : after(THREAD_END_MS, recordMainProcesses));
-      leave();
+      // The workers of a pool also exit with 0 in the middle of a task, and so do scripts that the guard has stopped.
+      const isLost = this.#owners.keys().some((jobs) => jobs.deadline.hasPassed && this.isWorkOf(jobs));
+      void ((code === 0 && !this.#isWorker && !isLost) || this.cutShort());
+      void (pid ? mainProcesses.delete(pid) : after(THREAD_END_MS, recordMainProcesses));
+      this.#owners.keys().forEach((jobs) => jobs.disown(this));
+      onExit();
       resolve();
     }));
   }
 
   isEndedBy(signal: string | number): boolean {
-    return signal !== 0 && (END_SIGNALS.test(`${signal}`) || this.signals.some((one) => one.aborted));
+    return signal !== 0 && (END_SIGNALS.test(`${signal}`) || (this.start.signals ?? []).some((one) => one.aborted));
   }
 
-  beforeKill(signal: string | number): void {
-    const { handle } = this;
-    if (/^(SIGKILL|9)$/i.test(`${signal}`)) {
-      this.#signal = "SIGKILL";
-    } else if (signal !== 0 && handle instanceof ChildProcess && !this.hasExited && isRunning(identify(handle.pid!))) {
-      // If it has just died, as when a service manager stops the whole group, its descendants have their signal.
-      this.#signal ??= "SIGTERM";
-    }
-
-    if (!this.hasExited && this.isEndedBy(signal)) {
-      this.#isKilled = true;
-      this.cutShort();
-      this.checkLoss();
-    }
+  /** Observes a signal that the program sends. */
+  kill<T>(signal: string | number, send: () => T): T {
+    // If it has just died, as when a service manager stops the whole group, its descendants have their signal.
+    this.#isSignalledAlone ||= signal !== 0 && !this.hasExited && readStatus(this.#pid!) !== undefined;
+    const isEnded = !this.hasExited && this.isEndedBy(signal);
+    void (isEnded && this.#findDescendants());
+    const result = send();
+    this.#isSignalled ||= isEnded;
+    this.#isKilled ||= /^(SIGKILL|9)$/i.test(`${signal}`);
+    void (isEnded ? this.cutShort() : this.update());
+    return result;
   }
 
-  /** A killed shell can wait for its command before it runs its trap. After a loss, there is no time for that. */
-  checkLoss(): void {
-    if (this.#isKilled && !this.hasExited && [...this.owners].some((jobs) => jobs.isLost)) {
-      // Its own signal comes first, so that it starts no further command.
-      void setImmediate([...this.#descendants]).then((known) => endDescendants(async () => known, () => "SIGTERM"));
-    }
+  terminate(): void {
+    this.#stopAt = 0;
+    this.cutShort();
   }
 
   /** Called when it is told to end, or has failed. It makes its locks wait. */
   cutShort(): void {
+    void (this.#isSignalled || this.#findDescendants());
     this.#isCutShort = true;
-    if (this.handle instanceof ChildProcess && this.owners.size > 0 && !this.hasExited) {
-      // This also finds the processes without its mark, which is impossible after its exit.
-      this.#descendants.push(...findDescendants(this.handle.pid!));
-    }
-
-    this.owners.forEach((jobs) => jobs.keep(this));
+    this.#owners.keys().forEach((jobs) => jobs.keep(this));
+    this.update();
   }
 
-  /** Waits for its exit. It can stop its descendants in its own way, so they get their signal only then, or at a loss. */
   untilEnded(): Promise<void> {
     return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
   }
 
-  #findLeftovers(table: ProcessTable, pid: number): Process[] {
-    return [...this.#descendants, ...findOrphans(table, pid, this.mark)];
+  /** This also finds the processes without its mark, which is impossible after its exit. */
+  #findDescendants(): void {
+    if (this.#pid && this.#owners.size > 0 && !this.hasExited) {
+      this.#descendants.push(...findDescendants(this.#pid));
+    }
   }
 
+  /** It can stop its descendants in its own way, so they get their signal only after its exit. */
   async #endDescendants(): Promise<void> {
-    const [{ handle }, owners, exitedAt] = [this, [...this.owners], now()];
-    if (!(handle instanceof ChildProcess)) {
-      await Promise.all(owners.map((jobs) => endThreadCommands(jobs.since)));
-      return;
+    const owners = [...this.#owners.keys()];
+    if (!this.#pid) {
+      this.#descendants.push(...await findThreadCommands(readUptime() - Math.max(...owners.map((jobs) => jobs.ageMs))));
     }
 
     // After any other end than a kill through its object, they can be cleaning up already.
-    const isDue = ({ isLost, context }: Jobs) => isLost || now() - exitedAt >= context.stopTimeoutMs;
-    await endDescendants(
-      async () => this.#findLeftovers(await awaitTable(), handle.pid!), () => this.#signal ?? (owners.some(isDue) ? "SIGTERM" : undefined));
+    const patienceMs = Math.min(...owners.map((jobs) => jobs.context.stopTimeoutMs));
+    this.#stopAt ??= !this.#pid || this.#isSignalledAlone ? 0 : readUptime() + Math.min(patienceMs, Number.MAX_SAFE_INTEGER);
+    await this.#watch.untilEnded();
+  }
+
+  #instruct(): Instructions | undefined {
+    const [pid, hasWorkers] = [this.#pid, this.#isWorker && isMainThread];
+    if (!this.#owners.keys().some((jobs) => this.isWorkOf(jobs))) {
+      // It can be the worker of a pool that also serves others.
+      return hasWorkers ? { hasWorkers } : undefined;
+    }
+
+    const own = pid && !this.hasExited ? (this.#own ??= readStatus(pid)) : undefined;
+    return {
+      processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, hasWorkers,
+      thread: this.hasExited ? undefined : this.start.thread, signalled: this.#isSignalled ? own : undefined,
+      stopAt: this.#stopAt, isKilled: this.#isKilled && this.hasExited,
+    };
   }
 }

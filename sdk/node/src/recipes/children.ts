@@ -3,9 +3,13 @@
 import { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { Worker } from "node:worker_threads";
+import { isGuardStarting } from "../guard/launch.js";
+import { createMark } from "../guard/marks.js";
+import { findThreads } from "../guard/processes.js";
 import { findSources } from "../signals.js";
+import { observeBlockingCommands } from "./blocking-commands.js";
 import { Child } from "./child.js";
-import { createMark } from "./descendants.js";
+import { checkVariables } from "./environment.js";
 import { findFlow } from "./flow.js";
 import type { Jobs } from "./jobs.js";
 import { recordMainProcesses } from "./thread-commands.js";
@@ -26,6 +30,7 @@ export const signalOwners = new WeakMap<AbortSignal, Jobs>();
 // Programs create their pools before their first lock.
 recordMainProcesses();
 wrapMethods();
+observeBlockingCommands();
 
 /** Called when a lock is acquired. Returns the number that the next child gets. */
 export function addLock(): number {
@@ -57,40 +62,48 @@ function follow(child: Child): Child {
 /** The prototypes also reach the pools that are older than the import. */
 function wrapMethods(): void {
   const prototype = ChildProcess.prototype as ChildProcess & Spawner;
-  const [{ spawn, kill }, { terminate }] = [prototype, Worker.prototype];
+  const [{ spawn, kill, unref }, { terminate }] = [prototype, Worker.prototype];
   prototype.spawn = function (options) {
+    if (isGuardStarting()) {
+      return spawn.call(this, options);
+    }
+
+    checkVariables(options?.envPairs);
+
     // Libraries pass their own options on, such as the `cancelSignal` of execa.
     const signals = Object.values(options ?? {}).filter((value) => value instanceof AbortSignal);
     const mayWork = locks > 0 || (Array.isArray(options?.stdio) && options.stdio.includes("ipc"));
-    const child = new Child(this, starts++, signals, mayWork && options?.envPairs ? createMark() : undefined);
-    [...findFlow().map((lock) => lock.jobs), ...signals.flatMap(findSources).map((signal) => signalOwners.get(signal))]
-      .forEach((jobs) => jobs?.own(child));
-    try {
-      return spawn.call(this, child.mark ? { ...options, envPairs: [...options.envPairs!, child.mark] } : options);
-    } finally {
-      follow(child);
+    const mark = mayWork && options?.envPairs && process.platform === "linux" ? createMark() : undefined;
+    const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
+    const child = follow(new Child(this, starts++, { signals, mark }));
+    if (!child.hasExited) {
+      signals.flatMap(findSources).forEach((signal) => signalOwners.get(signal)?.own(child));
+      findFlow().forEach((lock) => lock.jobs.own(child, false));
     }
+
+    return result;
   };
   prototype.kill = function (...values) {
-    reportKill(this, values[0]);
-    return kill.apply(this, values);
+    return reportKill(this, () => kill.apply(this, values), values[0]);
+  };
+  prototype.unref = function () {
+    unref.call(this);
+    known.get(this)?.update();
   };
   Worker.prototype.terminate = function () {
-    reportKill(this, "SIGTERM");
-    return terminate.call(this);
+    return reportKill(this, () => terminate.call(this));
   };
   subscribe("worker_threads", (message) => {
-    const child = new Child((message as { worker: Worker }).worker, starts++);
-    findFlow().forEach((lock) => lock.jobs.own(child));
-    follow(child);
+    const child = follow(new Child((message as { worker: Worker }).worker, starts++, { thread: findThreads(process.pid).at(-1) }));
+    findFlow().forEach((lock) => lock.jobs.own(child, false));
   });
 }
 
-function reportKill(handle: ChildProcess | Worker, signal: string | number = "SIGTERM"): void {
+function reportKill<T>(handle: ChildProcess | Worker, send: () => T, signal: string | number = "SIGTERM"): T {
   const child = observe(handle);
   if (!child.hasExited && child.isEndedBy(signal)) {
     findFlow().filter((lock) => lock.isStopped).forEach((lock) => lock.jobs.own(child));
   }
 
-  child.beforeKill(signal);
+  return child.kill(signal, send);
 }

@@ -35,4 +35,6 @@ export async function writeMarker(holder: Position, key: string, delayMs: number
   if (!(await context.store.commit([isCreatedAt(ticket.key, ticket.token)], [put(key, value, 0n)], signal))) {
     holder.lose(`the key ${ticket.key} was removed`);
   }
+
+  holder.delayMs = delayMs;
 }

@@ -1,37 +1,82 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { createMark, endDescendants, SEARCH_MS } from "./descendants.js";
-import { awaitTable, type ProcessTable } from "./process-table.js";
-import type { Process } from "./processes.js";
+// The variables of `lock.env`. The value of its mark is the path of a file that exists until the work must stop. Unlike a signal, that
+// can be sent to a worker, and read without an event loop.
+import { existsSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { isAbsolute, resolve } from "node:path";
+import { isMainThread } from "node:worker_threads";
+import { LockLostError } from "../errors.js";
+import { createMark, findNewMarks, isMark } from "../guard/marks.js";
+import { attempt } from "../guard/processes.js";
+import type { Deadline } from "./deadline.js";
+import { type Instructions, Watch } from "./watch.js";
 
-/** The variables of `lock.env`. A process that has them belongs to the lock, whatever has started it. */
+type Variables = Record<string, string | undefined>;
+
+/** For workers. Returns whether the work of the lock that has given out this `env` must stop, like that lock's `isLost`. */
+export function isLockLost(env: Variables): boolean {
+  return Object.entries(env).some(([name, flag]) => isMark(name) && isLowered(flag));
+}
+
+/** Refuses a command whose `env` is that of a lock that has stopped. A process that has that `env` itself can still clean up. */
+export function checkVariables(pairs: string[] | undefined): void {
+  if (findNewMarks(pairs).values().some(isLowered)) {
+    throw new LockLostError("the command has not started, because its env belongs to a lock whose work must stop");
+  }
+}
+
+/** A process that has these variables belongs to the lock, whatever has started it. */
 export class Environment {
   readonly #mark = createMark();
-  #ended = Promise.resolve();
-  #isRepeating = false;
+  readonly #flag = [tmpdir(), "/dev/shm"].map((folder) => resolve(folder, this.#mark)).find(tryCreate);
+  readonly #watch = new Watch(() => this.#instruct());
+  #isStopped = false;
+  #interruptions = 0;
 
-  get variables(): Record<string, string | undefined> {
-    return { ...process.env, ...Object.fromEntries(this.#mark ? [this.#mark.split("=")] : []) };
-  }
-
-  findProcesses(table: ProcessTable): Process[] {
-    return table.filter(({ marks }) => marks.includes(this.#mark!));
-  }
-
-  /** Calls take turns, because a second search would find the commands with which a process cleans up. */
-  endProcesses(): Promise<void> {
-    const find = async () => this.findProcesses(await awaitTable());
-    return (this.#ended = this.#ended.then(() => endDescendants(find, () => "SIGTERM", SEARCH_MS)));
-  }
-
-  async endProcessesWhile(mayStart: () => boolean): Promise<void> {
-    if (!this.#isRepeating) {
-      this.#isRepeating = true;
-      do {
-        await this.endProcesses();
-        await sleep(SEARCH_MS, undefined, { ref: false });
-      } while (mayStart());
-
-      this.#isRepeating = false;
+  constructor(deadline: Deadline) {
+    this.#watch.setLocks([deadline]);
+    if (!this.#flag) {
+      deadline.position.context.warn(`workers cannot see the loss of a lock, because ${tmpdir()} is not writable; set TMPDIR`);
     }
   }
+
+  get variables(): Variables {
+    return { ...process.env, [this.#mark]: this.#flag ?? "1" };
+  }
+
+  stop(): void {
+    if (!this.#isStopped) {
+      this.#isStopped = true;
+      attempt(() => this.#flag && rmSync(this.#flag));
+      this.#watch.send();
+    }
+  }
+
+  /** Ends its processes until the result is called. */
+  interrupt(): () => void {
+    const change = (step: number) => {
+      this.#interruptions += step;
+      this.#watch.send();
+    };
+    change(1);
+    return () => change(-1);
+  }
+
+  untilEnded(): Promise<string[]> {
+    return this.#watch.untilEnded();
+  }
+
+  #instruct(): Instructions {
+    // Cleaners of temporary folders delete old files.
+    attempt(() => this.#flag && utimesSync(this.#flag, new Date(), new Date()));
+    const stopAt = this.#isStopped || this.#interruptions > 0 ? 0 : undefined;
+    return { mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, stopAt };
+  }
+}
+
+function isLowered(flag: string | undefined): boolean {
+  return flag !== undefined && isAbsolute(flag) && !existsSync(flag);
+}
+
+function tryCreate(path: string): boolean {
+  return attempt(() => (writeFileSync(path, "", { flag: "wx" }), true)) ?? false;
 }

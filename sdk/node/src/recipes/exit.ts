@@ -1,16 +1,10 @@
 // After `process.exit`, no promise continues. Node cannot send a request then, so a small process does that.
 import { spawnSync } from "node:child_process";
-import { createRequire } from "node:module";
-import { resolve } from "node:path";
 import { serialize } from "node:v8";
 import type { Context } from "../context.js";
-import { now } from "../time.js";
-import { CHECK_MS, terminateAll } from "./descendants.js";
+import { isPlainNode } from "../runtime.js";
+import { runOutsideFlow } from "./flow.js";
 import type { Lock } from "./lock.js";
-import { deferTable, type ProcessTable } from "./process-table.js";
-
-const QUIET_MS = 300;
-const SEARCH_MAX_MS = 2000;
 
 /** It is text, because bundlers and coverage tools rewrite functions. */
 const PROGRAM = `
@@ -42,9 +36,8 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
 export function settleAtExit(context: Context, locks: Lock[]): void {
   const held = locks.filter((lock) => lock.remainingMs > 0);
   const hasProcesses = process.getActiveResourcesInfo().includes("ProcessWrap");
-  const getTable = deferTable();
   const mayContinue = ({ jobs, isReleasing }: Lock) =>
-    !jobs.isEmpty || (!isReleasing && (hasProcesses || jobs.hasUntrackedChildren(getTable)));
+    !jobs.isEmpty || (!isReleasing && (hasProcesses || jobs.hasUntrackedChildren)) || jobs.hasEnvironment;
   if (held.some(mayContinue)) {
     context.leases.disableCrashProof();
   }
@@ -53,24 +46,8 @@ export function settleAtExit(context: Context, locks: Lock[]): void {
   const isOver = (lock: Lock) => !mayContinue(lock) && (lock.isReleasing || !lock.isScoped);
   const ended = closed.filter(isOver);
   closed.forEach((lock) => isOver(lock) || context.warnNow(`${lock.key} is left to expire, because its work may still run`));
-  terminateCommands(locks, getTable);
   for (const { key } of ended.length === 0 || tryRun(() => release(context, ended)) ? [] : ended) {
     context.warnNow(`${key} is left to expire; release it before process.exit`);
-  }
-}
-
-/**
- * Nothing renews the locks after an exit, so their commands must end before they expire. Threads still run, and can start a first
- * command, or another after a failure. So the search for `lock.env` repeats until it finds nothing new.
- */
-function terminateCommands(locks: Lock[], getTable: () => ProcessTable): void {
-  terminateAll(locks.flatMap((lock) => lock.jobs.findSurvivors(getTable)));
-  const marked = locks.filter((lock) => lock.jobs.hasEnvironment);
-  const deadline = now() + SEARCH_MAX_MS;
-  for (let lastFound = now(); marked.length > 0 && now() < Math.min(lastFound + QUIET_MS, deadline);) {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, CHECK_MS);
-    const getNext = deferTable();
-    lastFound = terminateAll(marked.flatMap((lock) => lock.jobs.findMarked(getNext))) ? now() : lastFound;
   }
 }
 
@@ -86,23 +63,9 @@ function release({ http }: Context, locks: Lock[]): boolean {
 
 function tryRun(helper: () => boolean): boolean {
   try {
-    return isPlainNode() && helper();
+    return isPlainNode() && runOutsideFlow(helper);
   } catch {
     // The process may not start others, as with Node's permission model.
     return false;
-  }
-}
-
-/** Returns whether `process.execPath` runs a script from its arguments. Other executables could start the application again. */
-function isPlainNode(): boolean {
-  if (["electron", "nw", "bun", "deno"].some((name) => name in process.versions) || "pkg" in process || "__nexe" in process) {
-    return false;
-  }
-
-  try {
-    return !(createRequire(process.execPath)("node:sea") as { isSea(): boolean }).isSea();
-  } catch {
-    // Node before 20.12 lacks that module. A single executable has its own name in the place of the script.
-    return ![process.execPath, process.argv0, resolve(process.argv0)].includes(process.argv[1] ?? "");
   }
 }

@@ -9,6 +9,9 @@ const HOLDS_BYTES_MAX = 2048;
 
 const flow = new AsyncLocalStorage<Lock[]>();
 
+/** The results of `lock` and `tryLock`, until they have a scope. Node also shows them to an outer caller, so they are not published. */
+const results = new AsyncLocalStorage<{ lock?: Lock }[]>();
+
 /** Runs the work of a lock in a flow that also has the caller's locks. */
 export function runInFlow<T>(lock: Lock, work: (lock: Lock) => T): T {
   return flow.run(extendFlow(lock), work, lock);
@@ -21,12 +24,24 @@ export function enterFlow(lock: Lock): void {
 
 /** Calls the listeners of a lock. They have nothing to do with the locks of the caller. */
 export function runListeners(lock: Lock, call: () => void): void {
-  flow.run([lock], call);
+  results.run([], () => flow.run([lock], call));
 }
 
-/** Returns the locks of the caller's flow, including those that have ended. */
+export function runOutsideFlow<T>(call: () => T): T {
+  return results.run([], () => flow.run([], call));
+}
+
+/** Gives the commands in the rest of the calling function to the lock that it is acquiring. */
+export function expectInFlow(acquisition: Promise<Lock | null>): Promise<Lock | null> {
+  // One that is still pending belongs to a concurrent call.
+  const [result, held] = [{} as { lock?: Lock }, (results.getStore() ?? []).filter(({ lock }) => lock?.isScoped === false)];
+  results.enterWith([...held.slice(1 - HOLDS_MAX), result]);
+  return acquisition.then((lock) => (result.lock = lock ?? undefined) ?? null);
+}
+
+/** Returns the locks that own the caller's commands. Some can have ended. */
 export function findFlow(): Lock[] {
-  return flow.getStore() ?? [];
+  return [...(flow.getStore() ?? []), ...(results.getStore() ?? []).flatMap(({ lock }) => (lock?.isScoped === false ? lock : []))];
 }
 
 /** Returns the keys and fencing tokens of the caller's locks, or nothing. With long names, only the innermost ones fit. */
@@ -49,5 +64,5 @@ function extendFlow(lock: Lock): Lock[] {
 
 /** Returns the locks that the caller's flow holds. */
 function findLocks(): Lock[] {
-  return findFlow().filter((lock) => lock.remainingMs > 0);
+  return (flow.getStore() ?? []).filter((lock) => lock.remainingMs > 0);
 }

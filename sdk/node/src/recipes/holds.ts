@@ -7,7 +7,6 @@ import type { Acquisition } from "./acquisition.js";
 import type { Caller } from "./caller.js";
 import { setExitHandler, settleAtExit } from "./exit.js";
 import { Lock } from "./lock.js";
-import { deferTable } from "./process-table.js";
 
 /** `close` waits this long for a lock without a scope. Its holder may never call `release`. */
 const GRACE_MS = 100;
@@ -65,10 +64,7 @@ export class Holds {
     // An empty event loop proves that no work runs, but only the second time: work can await this call, or start in `beforeExit`.
     // It proves nothing about a child after `unref`.
     const { promise: empty, resolve: onEmpty } = Promise.withResolvers<void>();
-    const releaseAll = () => {
-      const getTable = deferTable();
-      this.#locks.forEach((lock) => lock.jobs.hasUntrackedChildren(getTable) || void lock.release());
-    };
+    const releaseAll = () => this.#locks.forEach((lock) => lock.jobs.hasUntrackedChildren || void lock.release());
     const resume = () => {
       onEmpty();
       setImmediate(() => this.#locks.size > 0 && process.once("beforeExit", releaseAll));

@@ -3,14 +3,13 @@ import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import type { Context } from "../context.js";
 import { CoordinationError, ignore } from "../errors.js";
-import type { Lease } from "../session/leases.js";
 import { Condition } from "../signals.js";
 import { after, now } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
+import { Deadline } from "./deadline.js";
 import { Environment } from "./environment.js";
-import type { ProcessTable } from "./process-table.js";
-import type { Process } from "./processes.js";
+import type { Position } from "./position.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
@@ -29,7 +28,10 @@ class Outcome<T> extends Promise<T> {
 
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
-  readonly since = now();
+  readonly context: Context;
+  readonly key: string;
+  readonly deadline: Deadline;
+  readonly #since = now();
   readonly #running = new Set<{ name: string; child: Child | undefined }>();
   readonly #changed = new Condition();
   readonly #firstChild = addLock();
@@ -38,41 +40,46 @@ export class Jobs {
   readonly #kept = new Set<Child>();
   #environment: Environment | undefined;
   #isClosed = false;
-  #isLost = false;
+  #isStopped = false;
+  #isCancelled = false;
+  #isLosing = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
-  constructor(readonly context: Context, readonly key: string, readonly lease: Lease, readonly isStop: (error: unknown) => boolean) {}
+  constructor(position: Position, readonly isStop: (error: unknown) => boolean) {
+    this.context = position.context;
+    this.key = position.ticket.key;
+    this.deadline = new Deadline(position);
+  }
+
+  get ageMs(): number {
+    return now() - this.#since;
+  }
 
   get isEmpty(): boolean {
     return this.#running.size === 0;
   }
 
-  get isLost(): boolean {
-    return this.#isLost || this.lease.cause !== undefined;
+  /** Whether a new command in its flow is work. After the signal for a loss, it can be a cleanup, such as that of an address. */
+  get acceptsWork(): boolean {
+    return !this.#isClosed && !this.#isLosing;
   }
 
   get hasEnvironment(): boolean {
     return this.#environment !== undefined;
   }
 
-  /** Whether a process or worker thread runs that is no job, but has the lock's `env`, or has started while the lock was held. */
-  hasUntrackedChildren(getTable: () => ProcessTable): boolean {
-    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child)) || this.findMarked(getTable).length > 0;
+  /** Whether a process or worker thread runs that is no job, but has started while the lock was held. */
+  get hasUntrackedChildren(): boolean {
+    return findChildren(this.#firstChild).some((child) => !this.#kept.has(child));
   }
 
-  /** Returns the processes with the lock's `env`. */
-  findMarked(getTable: () => ProcessTable): Process[] {
-    return this.#environment?.findProcesses(getTable()) ?? [];
-  }
-
-  /** From the first call on, a process that survives a crash can start at any time. */
   createVariables(): Record<string, string | undefined> {
     if (this.#isClosed) {
       throw new CoordinationError(`${this.key} is already released; read env before your function ends`);
     }
 
-    this.#environment ??= new Environment();
-    this.#updateCrashProof();
+    this.#environment ??= new Environment(this.deadline);
+    this.stopCommands();
     return this.#environment.variables;
   }
 
@@ -90,7 +97,6 @@ export class Jobs {
 
     const job = typeof start === "function" ? start() : start;
     if (job instanceof ChildProcess || job instanceof Worker) {
-      this.own(observe(job));
       this.keep(observe(job));
 
       // The processes of execa are also promises.
@@ -111,20 +117,21 @@ export class Jobs {
     return Object.assign(this.#trackPromise(job), child);
   }
 
-  /** Records that a child belongs to the lock. It would survive a crash, so the lease must then expire. */
-  own(child: Child): void {
+  /**
+   * Records that a child belongs to the lock.
+   * @param isDeclared Whether the program has said so. Otherwise it has only started in the lock's flow.
+   */
+  own(child: Child, isDeclared = true): void {
     if (!this.#isClosed) {
-      child.owners.add(this);
       this.#children.add(child);
-      this.#updateCrashProof();
+      child.addOwner(this, isDeclared);
     }
   }
 
   /** Called when a child has exited. A job also waits for its descendants. */
   disown(child: Child): void {
     if (!this.#kept.has(child) && this.#children.delete(child)) {
-      child.owners.delete(this);
-      this.#updateCrashProof();
+      child.removeOwner(this);
       this.#changed.notify();
     }
   }
@@ -133,32 +140,35 @@ export class Jobs {
   keep(child: Child): void {
     if (!this.#kept.has(child)) {
       this.#kept.add(child);
+      this.own(child);
       const ended = child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child));
-      this.#add(`${child.name} or its descendants`, ended, child);
+      this.add(`${child.name} or its descendants`, ended, child);
     }
 
     this.#changed.notify();
   }
 
-  /** Called before the lock's signal cancels the work. A listener can stop a tracked child in any way, such as a message. */
-  cutShort(): void {
-    this.#kept.forEach((child) => child.cutShort());
+  /** Called before the lock's signal. If that cancels the work, a listener can stop a tracked child in any way, such as a message. */
+  stop(isCancelled: boolean): void {
+    [this.#isStopped, this.#isCancelled] = [true, isCancelled];
+    void (isCancelled && this.#kept.forEach((child) => child.cutShort()));
+  }
+
+  /** Called before the signal that a leader gets ahead of its loss. */
+  expectLoss(): void {
+    this.#isLosing = true;
   }
 
   /** Called at a loss, before the lock's signal. */
   lose(): void {
-    this.#isLost = true;
-    this.#kept.forEach((child) => child.checkLoss());
+    this.#isLosing = true;
+    this.#children.forEach((child) => child.isWorkOf(this) && child.cutShort());
+    this.deadline.report();
   }
 
-  /** Called when the work must stop. Ends the processes with the lock's `env`, also those that start before the release. */
-  stopCommands(mayWorkRun = () => true): void {
-    void this.#environment?.endProcessesWhile(() => !this.#isClosed && mayWorkRun());
-  }
-
-  /** Returns the processes that would continue the work after an exit. */
-  findSurvivors(getTable: () => ProcessTable): Process[] {
-    return [...[...this.#children].flatMap((child) => child.findSurvivors(getTable, this.#kept.has(child))), ...this.findMarked(getTable)];
+  /** Ends the processes with the lock's `env` if the work must stop, also those that start later. */
+  stopCommands(): void {
+    void (this.#isStopped && this.#environment?.stop());
   }
 
   /** Called when the holder's function has failed. It can have stopped its commands in a way that the client does not see. */
@@ -166,10 +176,13 @@ export class Jobs {
     const findLeft = () => [...this.#children].filter((child) => child.isCommand && !this.#kept.has(child));
     const wait = async () => {
       await this.context.retaining(this.#changed.until(() => findLeft().length === 0, undefined, this.context.stopTimeoutMs));
-      findLeft().forEach(({ name }) => this.context.warn(`${name} continues without ${this.key}; pass it to track`));
+      for (const child of findLeft().filter((one) => one.isWorkOf(this))) {
+        child.terminate();
+        this.context.warn(`${child.name} gets SIGTERM, because the work of ${this.key} has failed; pass it to track to let it finish`);
+      }
     };
     if (findLeft().length > 0) {
-      this.#add("its untracked processes", wait());
+      this.add("its untracked processes", wait());
     }
   }
 
@@ -185,8 +198,9 @@ export class Jobs {
       await setImmediate();
       if (!this.isEmpty && isWorkOver()) {
         // A terminated thread cannot exit until the command of its `execSync` has ended.
-        this.stopCommands(() => !this.isEmpty);
+        const resume = this.#environment?.interrupt();
         await this.#changed.until(() => this.isEmpty);
+        resume?.();
         await setImmediate();
       }
     }
@@ -204,38 +218,44 @@ export class Jobs {
 
     this.#isClosed = true;
     if (this.#environment) {
-      this.#add("the processes with its env", this.#environment.endProcesses());
+      const ended = this.#environment.untilEnded();
+      this.add("the processes with its env", ended);
       await this.untilEnded();
       this.#environment = undefined;
-      this.#updateCrashProof();
+      const names = this.#isCancelled ? "" : (await ended).join(", ");
+      void (names && queueMicrotask(() => this.context.warn(`the release of ${this.key} has ended ${names}, which had its env`)));
     }
 
-    this.#children.forEach((child) => this.disown(child));
+    for (const child of this.#children) {
+      if (child.isCommand && child.isWorkOf(this)) {
+        queueMicrotask(() => this.context.warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`));
+      }
+
+      this.disown(child);
+    }
+
     removeLock();
   }
 
-  /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
-  #trackPromise(job: PromiseLike<unknown>): Promise<unknown> {
-    const outcome = new Outcome((resolve) => resolve(job));
-    this.#add("a tracked promise", outcome.catch(async (error: unknown) => {
-      await setImmediate();
-      void (outcome.isRead || this.isStop(error) || this.context.warn(`a job of ${this.key} has failed`, error));
-    }));
-    outcome.isRead = false;
-    return outcome;
-  }
-
-  #updateCrashProof(): void {
-    this.context.leases.setCrashProof(this.lease, this.#children.size === 0 && !this.#environment);
-  }
-
-  #add(name: string, ended: Promise<unknown>, child?: Child): void {
+  /** Keeps the lock until a promise has resolved. */
+  add(name: string, ended: Promise<unknown>, child?: Child): void {
     const job = { name, child };
     this.#running.add(job);
     void ended.finally(() => {
       this.#running.delete(job);
       this.#changed.notify();
     });
+  }
+
+  /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
+  #trackPromise(job: PromiseLike<unknown>): Promise<unknown> {
+    const outcome = new Outcome((resolve) => resolve(job));
+    this.add("a tracked promise", outcome.catch(async (error: unknown) => {
+      await setImmediate();
+      void (outcome.isRead || this.isStop(error) || this.context.warn(`a job of ${this.key} has failed`, error));
+    }));
+    outcome.isRead = false;
+    return outcome;
   }
 
   #listNames(): string {

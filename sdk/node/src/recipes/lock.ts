@@ -57,7 +57,7 @@ export class Lock implements AsyncDisposable {
     this.fencingToken = position.ticket.token;
     this.key = position.ticket.key;
     this.position = position;
-    this.jobs = new Jobs(position.context, this.key, position.lease, (error) => this.isStop(error));
+    this.jobs = new Jobs(position, (error) => this.isStop(error));
     this.supervisor = new Supervisor(this, maxHoldMs);
     this.#onEnd = onEnd;
     this.#letExit = position.context.retain();
@@ -86,12 +86,10 @@ export class Lock implements AsyncDisposable {
 
   /**
    * A copy of `process.env` for the commands that a worker thread or a `fork` starts for this lock. Send it with the task.
-   * On Linux, its processes get SIGTERM as soon as the signal has aborted. The release waits for their end.
+   * On Linux, its processes get SIGTERM as soon as the signal has aborted. The release waits for their end. See also `isLockLost`.
    */
   get env(): Record<string, string | undefined> {
-    const variables = this.jobs.createVariables();
-    this.#stopCommands();
-    return variables;
+    return this.jobs.createVariables();
   }
 
   /** Whether the work must stop. Unlike the signal's event, it is also right while the event loop is blocked. */
@@ -119,9 +117,10 @@ export class Lock implements AsyncDisposable {
     return this.#stopped !== undefined;
   }
 
-  /** @internal Whether the stop of the work has caused an error. That of a command with `env` does not tell who has ended it. */
+  /** @internal Whether the stop of the work has caused an error. That of a command does not tell who has ended it. */
   isStop(error: unknown): boolean {
-    return isCausedBy(this.#stop?.signal, error) || (this.jobs.hasEnvironment && this.isStopped && this.#stopped!.reason !== RELEASED);
+    return isCausedBy(this.#stop?.signal, error) || (this.loss !== undefined && this.jobs.deadline.wasWatched)
+      || (this.jobs.hasEnvironment && this.isStopped && this.#stopped!.reason !== RELEASED);
   }
 
   /** @internal Whether the holder has ended its work. */
@@ -163,21 +162,12 @@ export class Lock implements AsyncDisposable {
   stop(reason: unknown): void {
     if (!this.#stopped) {
       this.#stopped = { reason };
-      if (reason !== RELEASED) {
-        this.jobs.cutShort();
-      }
+      this.jobs.stop(reason !== RELEASED);
     }
 
     this.#abort();
-    this.#stopCommands();
+    this.jobs.stopCommands();
     this.#letExit();
-  }
-
-  /** A signal cannot be sent to a worker, whose task can also start a command later. */
-  #stopCommands(): void {
-    if (this.#stopped) {
-      this.jobs.stopCommands();
-    }
   }
 
   #abort(): void {

@@ -19,10 +19,13 @@ export class Position {
   onLoss: (() => void) | undefined;
   /** The delay marker that this holder has written. */
   marker: string | undefined;
+  /** The time for which the next holder waits after a loss. */
+  delayMs = 0;
   /** The key and value that describe its process. A candidate has a second key for that. */
   described: { key: string; value: string };
   /** The write of a candidate's description. It never rejects. */
   description: Promise<unknown> | undefined;
+  #lostAt = Infinity;
   #ended: AbortController | undefined;
   #handover: AbortController | undefined;
   #leaving: Promise<void> | undefined;
@@ -51,6 +54,12 @@ export class Position {
     return (this.#handover ??= new AbortController());
   }
 
+  /** The time of its loss, unless it is renewed before. */
+  get deadline(): number {
+    const { ticket, lease } = this;
+    return Math.min(this.#lostAt, lease.validUntil, ticket.stage === "holding" ? ticket.confirmedAt + ticket.ttlMs : Infinity);
+  }
+
   /** Returns the remaining time. It reads the clock, so it is also right directly after a pause of the process. */
   check(): number {
     if (this.loss || this.#leaving) {
@@ -59,7 +68,7 @@ export class Position {
 
     const { ticket, lease } = this;
     const time = now();
-    const remainingMs = Math.min(lease.remainingMs(time), ticket.stage === "holding" ? ticket.confirmedAt + ticket.ttlMs - time : Infinity);
+    const remainingMs = Math.min(lease.remainingMs(time), this.deadline - time);
     if (remainingMs > 0 && (ticket.stage !== "ended" || ticket.end === "busy")) {
       return remainingMs;
     }
@@ -74,6 +83,7 @@ export class Position {
   lose(reason: string): void {
     if (!this.loss && !this.#leaving) {
       this.loss = reason;
+      this.#lostAt = Math.min(now(), this.deadline);
       this.context.session.change().drop(this.lease);
       this.context.session.change().tickets.forget(this.ticket);
       this.#ended?.abort();

@@ -1,13 +1,11 @@
 // The processes that a worker thread leaves behind. Node does not announce them, but Linux gives them to the main thread.
-import { uptime } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread } from "node:worker_threads";
+import { findNewMarks } from "../guard/marks.js";
+import {
+  findChildProcesses, findStartedBy, isRunning, type Process, readEnvironment, readStatus, type Status, TICK_MS,
+} from "../guard/processes.js";
 import { now } from "../time.js";
-import { CHECK_MS, endDescendants, hasNewMark } from "./descendants.js";
-import { findChildProcesses, findStartedBy, isRunning, type Process, readSession } from "./processes.js";
-
-/** The unit of start times. The uptime has the same precision. */
-const TICK_MS = 10;
 
 /** The event `exit` of a thread and the move of its processes are at most this far apart. */
 export const THREAD_END_MS = 200;
@@ -16,29 +14,26 @@ export const THREAD_END_MS = 200;
 export const mainProcesses = new Set<number>();
 
 export function recordMainProcesses(): void {
-  findStartedBy(process.pid, process.pid).forEach(({ pid }) => mainProcesses.add(pid));
+  findStartedBy(process.pid, process.pid).forEach((pid) => mainProcesses.add(pid));
 }
 
-/** Called at the exit of a thread. Ends the processes that it has started since a time. */
-export async function endThreadCommands(since: number): Promise<void> {
+/** Called at the exit of a thread. Returns the processes that it has started since an uptime. */
+export async function findThreadCommands(since: number): Promise<Process[]> {
   const deadline = now() + THREAD_END_MS;
-  const end = async (command: Process) => {
-    while (!isInherited(command) && isRunning(command) && now() < deadline) {
-      await sleep(CHECK_MS);
-    }
+  const commands = (isMainThread ? findChildProcesses(process.pid) : []).filter((one) => isCommand(one, since));
+  while (commands.some((one) => !isInherited(one) && isRunning(one)) && now() < deadline) {
+    await sleep(2 * TICK_MS);
+  }
 
-    await (isInherited(command) ? endDescendants(async () => [command], () => "SIGTERM") : undefined);
-  };
-
-  await Promise.all((isMainThread ? findChildProcesses(process.pid) : []).filter((one) => isCommand(one, since)).map(end));
+  return commands.filter(isInherited);
 }
 
-function isInherited(command: Process): boolean {
-  return findStartedBy(process.pid, process.pid).some(({ pid }) => pid === command.pid);
+function isInherited({ pid }: Process): boolean {
+  return findStartedBy(process.pid, process.pid).includes(pid);
 }
 
 /** A detached process has its own session. The first process of a container also inherits other orphans, which have a mark. */
-function isCommand({ pid, startTime }: Process, since: number): boolean {
-  return !mainProcesses.has(pid) && (Number(startTime) + 2) * TICK_MS >= uptime() * 1000 - (now() - since)
-    && readSession(pid) === readSession(process.pid) && !hasNewMark(pid);
+function isCommand({ pid, startedAt, session }: Status, since: number): boolean {
+  return !mainProcesses.has(pid) && startedAt >= since - 2 * TICK_MS && session === readStatus(process.pid)?.session
+    && findNewMarks(readEnvironment(pid)).size === 0;
 }

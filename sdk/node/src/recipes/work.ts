@@ -135,6 +135,7 @@ function superviseLeader({ stopTimeoutMs, warn, closing }: Context, leadership: 
     const leftMs = leadership.remainingMs - marginMs;
     if (leftMs <= 0) {
       leadership.position.lease.ending ??= leadership.remainingMs > 0 ? { reason: "expired" } : undefined;
+      leadership.jobs.expectLoss();
       leadership.stop(new LockLostError("the leadership is about to expire"));
     } else {
       stopTimer = after(Math.min(leftMs, 1000), check);

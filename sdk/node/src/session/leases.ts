@@ -34,6 +34,8 @@ export class Lease {
   isReused = false;
   store: { clusterId: bigint | undefined; raftTerm: number | undefined; revision: number } | undefined;
   onEnd: (() => void) | undefined;
+  /** It must not call the machine. */
+  onExtend: (() => void) | undefined;
 
   constructor(readonly id: bigint, readonly ttlMs: number, sentAt: number) {
     this.hexId = id.toString(16);
@@ -114,6 +116,7 @@ export class Renewals {
       lease.cause = "the cluster was restored";
     } else {
       [lease.validUntil, lease.lateAt, lease.lateLinks] = [sentAt + event.ttl * 1000 * TRUSTED_SHARE, Infinity, 0];
+      lease.onExtend?.();
     }
 
     this.#check(lease, now);

@@ -34,6 +34,8 @@ export class Ticket {
   confirmedAt = 0;
   lateLinks = 0;
   onChange: (() => void) | undefined;
+  /** It must not call the machine. */
+  onExtend: (() => void) | undefined;
 
   constructor(readonly key: string, readonly ttlMs: number, readonly acquire?: Acquire, readonly call?: LeaseCall) {}
 }
@@ -223,6 +225,7 @@ export class Tickets {
   #advance(ticket: Ticket, event: Event, now: number): void {
     // Like a renewal, the confirmation of a hold counts from its request.
     ticket.confirmedAt = ticket.stage === "holding" ? Math.min(ticket.askedAt, now) : now;
+    ticket.onExtend?.();
     if (this.#unanswered.delete(ticket) || (event.kind === Kind.Confirmed && this.#confirmationsOf(ticket).sent.delete(ticket))) {
       ticket.askedAt = Infinity;
       ticket.lateLinks = 0;

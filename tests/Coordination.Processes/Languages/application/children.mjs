@@ -1,36 +1,15 @@
-// The child processes and worker threads of a lock's work in Node.
+// The commands of a lock's work in Node: when they keep the lock, and when they do not.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
-import { exec, execFile, spawn } from "node:child_process";
-import { on, once, setMaxListeners } from "node:events";
-import fs, { mkdtempSync, rmSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
-import { tmpdir, uptime } from "node:os";
+import { exec, execSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { uptime } from "node:os";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { Client } from "coordination-client";
 import {
   assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, using, warnings,
 } from "./cases.mjs";
-
-const run = ({ signal }, command = script()) => promisify(execFile)("sh", ["-c", command], { signal });
-const stubborn = (lock) => run(lock, script("trap \"\" TERM;"));
-
-// The worker of a pool, as a thread and as a fork.
-const WORKER = `
-  const port = require("node:worker_threads").parentPort ?? process;
-  let child;
-  port.on("message", (task) => {
-    if (task === "exit") process.exit();
-    if (task === "kill") return child.kill();
-    child = require("node:child_process").spawn(task.command, { ...task, shell: true, stdio: "ignore" });
-    child.on("exit", (code, signal) => task.isReported && port.postMessage(signal));
-  });`;
-const startThread = () => new Worker(WORKER, { eval: true });
-function startFork() {
-  const fork = spawn(process.execPath, ["-e", WORKER], { stdio: [0, 1, 2, "ipc"] });
-  const exited = once(fork, "exit");
-  return { postMessage: (task) => fork.send(task), terminate: () => (fork.kill(), exited) };
-}
+import { cleaning, run, stubborn } from "./processes.mjs";
 
 await runCase({
   async cancelled() {
@@ -237,200 +216,6 @@ await runCase({
     });
   },
 
-  /** A pool is older than the first lock, and ends its worker when the signal aborts. */
-  async pool() {
-    const program = `require("node:worker_threads").parentPort.on("message", require("node:child_process").exec)`;
-    const [worker, stop] = [new Worker(program, { eval: true }), new AbortController()];
-    const call = client.withLock(name, ({ signal }) => new Promise((resolve) => {
-      signal.addEventListener("abort", () => resolve(void worker.terminate()));
-      worker.postMessage(script('trap "" TERM;'));
-    }), { signal: stop.signal });
-    const connection = await connected();
-    stop.abort();
-    await assertHeldUntil(call, () => connection.end());
-
-    // The function itself waits for the end of its pool.
-    let child;
-    const waited = client.withLock(name, () => {
-      child = spawn(process.execPath, ["-e", WORKER], { stdio: [0, 1, 2, "ipc"] });
-      child.send({ command: script('trap "" TERM;') });
-      return once(child, "exit");
-    });
-    const left = await connected();
-    child.send("exit");
-    await assertHeldUntil(waited, () => left.end());
-  },
-
-  /** The workers are older than the lock, and the function fails when its task does. */
-  async environment() {
-    const stubbornly = script('trap "" TERM;');
-    const fail = (lock, worker, task) => new Promise((_, reject) => {
-      worker.postMessage({ ...task, env: lock.env });
-      server.once("timeout", () => reject(new Error("timeout")));
-    });
-    const scopes = [
-      (work) => client.withLock(name, work), (work) => client.withLock(name, (lock) => lock.track(work(lock)).catch(() => {})),
-      async (work) => using(await client.lock(name), work),
-    ];
-    const ends = [() => {}, (worker) => worker.postMessage("kill"), (worker) => worker.terminate(), (worker) => worker.postMessage("exit")];
-    for (const [index, end] of ends.entries()) {
-      for (const worker of [startThread(), startFork()]) {
-        const call = scopes[index % 3]((lock) => fail(lock, worker, { command: stubbornly, detached: index === 2 })).catch(() => {});
-        const connection = await connected();
-        await end(worker);
-        server.emit("timeout");
-        await assertHeldUntil(call, () => connection.end());
-        await worker.terminate();
-      }
-    }
-
-    ok(warnings.some((warning) => warning.endsWith("waits for the processes with its env")));
-
-    // Only the lock's own command gets SIGTERM: at a loss, and after the work.
-    const worker = startThread();
-    const [held, neighbour] = [await client.lock(name), await client.lock(`${name}-2`)];
-    const start = (env) => (worker.postMessage({ command: script(), env }), connected());
-    const [own, foreign, plain] = [await start(held.env), await start(neighbour.env), await start(undefined)];
-    held.track(once(server, "done"));
-    await Promise.all([once(own, "close"), remove(held)]);
-
-    // A task that was queued starts its command long after the loss.
-    const late = held.env;
-    equal(await other.tryLock(`${name}-2`, { waitMs: 300 }), null);
-    worker.postMessage({ command: "exec sleep 600", env: late, isReported: true });
-    equal((await once(worker, "message"))[0], "SIGTERM");
-    server.emit("done");
-    await held.release();
-    ok(!foreign.readableEnded);
-    await Promise.all([once(foreign, "close"), neighbour.release()]);
-    ok(!plain.readableEnded);
-    throws(() => neighbour.env, /already released/);
-    await Promise.all([once(plain.end(), "close"), worker.terminate()]);
-  },
-
-  /** The client ends a command that blocks a terminated thread, and explains the failure of one that it has stopped. */
-  async blocked() {
-    const program = `require("node:worker_threads").parentPort.on("message", (task) =>
-      require("node:child_process").execSync(task.command, task))`;
-    const start = async (lock) => {
-      const worker = new Worker(program, { eval: true });
-      worker.postMessage({ command: script(), env: lock.env, stdio: "ignore" });
-      return { worker, failed: once(worker, "error"), closed: once(await connected(), "close") };
-    };
-    const failAt = (stop) => async (lock) => {
-      const { failed, closed } = await start(lock);
-      throw (await Promise.all([failed, closed, stop(lock)]))[0][0];
-    };
-    await client.withLock(name, async (lock) => void (await start(lock)).worker.terminate());
-    await rejects(
-      client.withLock(name, failAt(remove)), (error) => error.name === "LockLostError" && /Command failed/.test(error.cause.message));
-
-    const [cancel, resign] = [new AbortController(), new AbortController()];
-    await rejects(client.withLock(name, failAt(() => cancel.abort()), cancel), (error) => error === cancel.signal.reason);
-    await client.runAsLeader(name, failAt(() => resign.abort()), resign);
-    ok(!warnings.some((warning) => warning.includes("failed")));
-    await (await other.tryLock(name)).release();
-  },
-
-  /** Nothing renews a lock after an exit, so its commands get SIGTERM. A detached and untracked one stays. */
-  async survivors() {
-    for (const [index, end] of ["process.exit()", "throw new Error('bug')", "client.close().then(() => process.exit())"].entries()) {
-      const call = runProgram(`
-        import { spawn } from "node:child_process";
-        import { Worker } from "node:worker_threads";
-        const client = new Client({ endpoints: "${endpoints}", stopTimeoutMs: 50 });
-        const [command, options] = [${JSON.stringify(script())}, { shell: true, stdio: "ignore" }];
-        const worker = new Worker(${JSON.stringify(WORKER)}, { eval: true, execArgv: [] });
-        await client.withLock("${name}-${index}", (lock) => new Promise(() => {
-          spawn(command, { ...options, detached: true });
-          process.stdin.once("data", () => {
-            spawn(command, options);
-            lock.track(spawn(command, { ...options, detached: true }));
-            worker.postMessage({ command, env: lock.env });
-            process.stdin.once("data", () => { ${end}; });
-          });
-        }));`);
-      const [service, ends] = [await connected(), []];
-      call.child.stdin.write("start");
-      for await (const [connection] of on(server, "connection")) {
-        if (ends.push(once(connection.resume(), "close")) === 3) {
-          break;
-        }
-      }
-
-      call.child.stdin.write("end");
-      await Promise.all([call.catch(() => {}), ...ends]);
-      ok(!service.readableEnded);
-      await once(service.end(), "close");
-    }
-
-    // The cleanup of a command that has its signal continues. It returns what the test sends.
-    const socket = `/dev/tcp/127.0.0.1/${server.address().port}`;
-    const command = `trap 'cat <>${socket} >&0; exit' TERM; cat <${socket}`;
-    const call = runProgram(`
-      import { spawn } from "node:child_process";
-      const lock = await new Client({ endpoints: "${endpoints}" }).lock("${name}-cleanup");
-      spawn("bash", ["-c", ${JSON.stringify(command)}], { env: lock.env, stdio: "ignore" });
-      process.stdin.once("data", () => (lock.release(), process.stdin.once("data", () => process.exit())));`);
-    await connected();
-    const [cleanup] = await Promise.all([connected(), call.child.stdin.write("release")]);
-    await Promise.all([call, call.child.stdin.write("exit")]);
-    cleanup.on("error", () => {}).write("alive");
-    equal(`${(await Promise.race([once(cleanup, "data"), once(cleanup, "close")]))[0]}`, "alive");
-    await once(cleanup.end(), "close");
-  },
-
-  /** Locks that end together share their searches. One for each would block the renewals of all. */
-  async crowd() {
-    const [count, stop, { readdirSync }] = [60, new AbortController(), fs];
-    let searches = 0;
-
-    // A search is as slow as on a host with thousands of processes.
-    const search = () => (searches++, Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100));
-    fs.readdirSync = (path, ...rest) => (path === "/proc" && search(), readdirSync(path, ...rest));
-    syncBuiltinESMExports();
-    setMaxListeners(0, stop.signal);
-    const calls = [];
-    for (let index = 0; index < count; index++) {
-      const work = (lock) => (index % 2 === 0 ? lock.env && stopped(lock) : run(lock, "exec sleep 600"));
-      await new Promise((resolve) => calls.push(client.withLock(`${name}-${index}`, (lock) => (resolve(), work(lock)), stop)));
-    }
-
-    stop.abort();
-    await Promise.allSettled(calls);
-    ok(searches > 0 && searches < count / 2, `${searches} searches`);
-  },
-
-  /** A script gets its signal before its command. Otherwise it could run its next step. Their ids can have any order. */
-  async order() {
-    const [worker, signalled, { readdirSync }, { kill }] = [startThread(), [], fs, process];
-    fs.readdirSync = (path, ...rest) => (path === "/proc" ? readdirSync(path).sort((a, b) => b - a) : readdirSync(path, ...rest));
-    syncBuiltinESMExports();
-    process.kill = (pid, signal) => (signalled.push(fs.readFileSync(`/proc/${pid}/comm`, "utf8").trim()), kill(pid, signal));
-    await client.withLock(name, ({ env }) => (worker.postMessage({ command: script(), env }), connected()));
-    equal(signalled[0], "sh");
-    await worker.terminate();
-  },
-
-  /** A queued task starts its command while that of another task cleans up. */
-  async queued() {
-    const [worker, lock] = [startThread(), await client.lock(name)];
-    const { env } = lock;
-    lock.track(once(server, "done"));
-    const socket = `/dev/tcp/127.0.0.1/${server.address().port}`;
-    worker.postMessage({ command: `exec bash -c "trap 'cat <>${socket} >&0; exit' TERM; cat <${socket}"`, env });
-    await connected();
-    const [cleanup] = await Promise.all([connected(), remove(lock)]);
-    worker.postMessage({ command: "exec sleep 600", env, isReported: true });
-    equal((await once(worker, "message"))[0], "SIGTERM");
-
-    // The cleanup continues. It returns what the test sends.
-    cleanup.on("error", () => {}).write("alive");
-    equal(`${(await Promise.race([once(cleanup, "data"), once(cleanup, "close")]))[0]}`, "alive");
-    server.emit("done");
-    await Promise.all([once(cleanup.end(), "close"), lock.release(), worker.terminate()]);
-  },
-
   /** The block of `await using` is work, like the function of `withLock`. Its caller is not. */
   async block() {
     const work = async () => {
@@ -446,89 +231,43 @@ await runCase({
     await once(foreignConnection.end(), "close");
   },
 
-  /** A shell runs its trap only after its command. A loss cannot wait for that, also if a cancellation precedes it. */
-  async trapped() {
-    for (const isCancelled of [false, true]) {
-      const [stop, { promise: held, resolve }] = [new AbortController(), Promise.withResolvers()];
-      const call = client.withLock(name, (lock) => (resolve(lock), run(lock, `trap exit TERM; ${script()}`)), stop);
-      const [lock, connection] = await Promise.all([held, connected()]);
-      if (isCancelled) {
-        stop.abort();
-        equal(await other.tryLock(name, { waitMs: 250 }), null);
-        ok(!connection.readableEnded);
-      }
-
-      await Promise.all([once(connection, "close"), rejects(call), remove(lock)]);
-    }
-  },
-
-  /** A lost lock has neither a scope nor a job. A later step uses the variables that an earlier one has read. */
-  async steps() {
-    const [worker, lock] = [startThread(), await client.lock(name)];
-    const { env } = lock;
-    await Promise.all([stopped(lock), remove(lock)]);
-    await client.withLock(`${name}-2`, async () => equal(await other.tryLock(`${name}-2`, { waitMs: 500 }), null));
-    worker.postMessage({ command: "exec sleep 600", env, isReported: true });
-    equal((await once(worker, "message"))[0], "SIGTERM");
-    await Promise.all([lock.release(), worker.terminate()]);
-  },
-
-  /** Threads run during an exit. The signal makes a task fail, and it tries another command. */
-  async fallback() {
-    const task = `
-      const { execSync } = require("node:child_process");
-      const { command, env } = require("node:worker_threads").workerData;
-      try { execSync(command, { env, stdio: "ignore" }); } catch { execSync(command, { env, stdio: "ignore" }); }`;
-    const call = runProgram(`
-      import { read, readSync } from "node:fs";
-      import { Worker } from "node:worker_threads";
-      const { env } = await new Client({ endpoints: "${endpoints}" }).lock("${name}");
-      new Worker(${JSON.stringify(task)}, { eval: true, execArgv: [], workerData: { command: ${JSON.stringify(script())}, env } });
-
-      // The first pause of the exit lasts until the second command runs.
-      Atomics.wait = () => readSync(0, Buffer.alloc(1));
-      process.on("exit", Atomics.wait);
-      read(0, () => process.exit());`);
-    await connected();
-    const [second] = await Promise.all([connected(), call.child.stdin.write("exit")]);
-    await Promise.all([call, once(second, "close"), call.child.stdin.end()]);
-  },
-
-  /** A thread starts its first command during an exit. */
-  async starting() {
-    const call = runProgram(`
-      import { readSync } from "node:fs";
-      import { Worker } from "node:worker_threads";
-      const { env } = await new Client({ endpoints: "${endpoints}" }).lock("${name}");
-      const worker = new Worker(${JSON.stringify(WORKER)}, { eval: true, execArgv: [] });
-      await new Promise((resolve) => worker.once("online", resolve));
-
-      // The first pause of the exit lasts until the command runs.
-      Atomics.wait = () => {
-        Atomics.wait = () => {};
-        worker.postMessage({ command: ${JSON.stringify(script())}, env });
-        readSync(0, Buffer.alloc(1));
+  /** A lock without a scope owns the commands of the function that has acquired it, and not those of a concurrent call. */
+  async plain() {
+    for (const acquire of ["lock", "tryLock"]) {
+      const work = async () => {
+        const lock = await client[acquire](name);
+        const child = exec(script('trap "" TERM;'));
+        await Promise.all([once(child, "exit"), once(server, "timeout").then(() => child.kill())]);
+        await lock.release();
       };
-      process.on("exit", () => Atomics.wait());
-      process.exit();`);
-    await Promise.all([call, once(await connected(), "close"), call.child.stdin.end()]);
+      const [call, connection] = [work(), await connected()];
+      server.emit("timeout");
+      await assertHeldUntil(call, () => connection.end());
+    }
+
+    const hold = async (own, turn) => {
+      const lock = await client.lock(own);
+      await turn;
+      exec(script());
+      return { lock, connection: await connected() };
+    };
+    const first = hold(`${name}-1`);
+    const [lost, kept] = await Promise.all([first, hold(`${name}-2`, first)]);
+    await Promise.all([once(lost.connection, "close"), remove(lost.lock)]);
+    await Promise.all([lost.lock.release(), kept.lock.release()]);
+    ok(!kept.connection.readableEnded);
+    ok(warnings.some((warning) => warning.includes(`continues without ${kept.lock.key}`)));
+    await once(kept.connection.end(), "close");
   },
 
-  /** A fork is older than the lock, whose listener kills it. */
-  async forks() {
-    const [fork, cancel] = [startFork(), new AbortController()];
-    const call = client.withLock(name, ({ signal }) => new Promise((resolve) => {
-      signal.addEventListener("abort", () => resolve(fork.terminate()));
-      fork.postMessage({ command: script('trap "" TERM;') });
-    }), cancel);
+  /** The shell of `execSync` is killed, and leaves its command behind. */
+  async synchronous() {
+    const command = `trap "" TERM; (${script()}) & kill -KILL $$`;
+    const call = client.withLock(name, () => throws(() => execSync(command, { stdio: "ignore" })));
     const connection = await connected();
-    cancel.abort();
     await assertHeldUntil(call, () => connection.end());
-
-    // execa reports a cancellation with its own error.
-    const stop = new AbortController();
-    await client.runAsLeader(name, ({ signal }) => (stop.abort(), Promise.reject(new Error("execa", { cause: signal.reason }))), stop);
-    ok(!warnings.some((warning) => warning.includes("execa")));
+    await client.withLock(name, () => throws(() => execSync("sleep 600; true", { timeout: 200 }), /ETIMEDOUT/));
+    equal(await client.withLock(name, () => `${execSync("echo done")}`), "done\n");
   },
 
   /** The function fails before its command has ended. */
@@ -544,10 +283,13 @@ await runCase({
     const [call, [connection]] = [fail(patient, group, ({ pid }) => process.kill(-pid)).catch(() => {}), await once(server, "failed")];
     await assertHeldUntil(call, () => connection.end());
 
-    // A command that nothing has stopped continues.
-    const [[left]] = await Promise.all([once(server, "failed"), rejects(fail(client, () => exec(script()), () => {}), /timeout/)]);
-    ok(warnings.at(-1).endsWith("pass it to track"));
-    await Promise.all([patient.close(), once(left.end(), "close")]);
+    // A command that nothing has stopped gets SIGTERM, and keeps the lock until its end.
+    await rejects(fail(client, () => exec(script()), () => {}), /timeout/);
+    ok(warnings.some((warning) => warning.includes("gets SIGTERM")));
+    const stubbornly = () => exec(script('trap "" TERM;'));
+    const [failed, [left]] = [fail(client, stubbornly, () => {}).catch(() => {}), await once(server, "failed")];
+    equal(await other.tryLock(name, { waitMs: 500 }), null);
+    await Promise.all([patient.close(), assertHeldUntil(failed, () => left.end())]);
   },
 
   /** The lock neither waits for these processes, nor signals them. */
@@ -581,23 +323,5 @@ await runCase({
 
     ok(connections.every((one) => !one.closed && !one.readableEnded));
     await Promise.all(connections.map((one) => once(one.end(), "close")));
-  },
-
-  /** The restart after a crash takes over a lock only if no process of it can run. */
-  async crash() {
-    const options = { endpoints, sessionDirectory: mkdtempSync(`${tmpdir()}/sessions-`), ttlMs: 600_000 };
-    const [connection] = await Promise.all([connected(), rejects(runProgram(`
-      import { spawn } from "node:child_process";
-      const client = new Client(${JSON.stringify(options)});
-      (await client.lock("${name}")).track(spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }));
-      (await client.lock("${name}-env")).env;
-      await new Promise((resolve) => client.withLock("${name}-ended", () => new Promise(() => spawn("true").on("close", resolve))));
-      process.kill(process.pid, "SIGKILL");`))]);
-    const restarted = new Client(options);
-    await restarted.withLock(`${name}-ended`, () => {});
-    deepEqual([await restarted.tryLock(name), await restarted.tryLock(`${name}-env`)], [null, null]);
-    await restarted.close();
-    rmSync(options.sessionDirectory, { recursive: true, force: true });
-    connection.end();
   },
 });

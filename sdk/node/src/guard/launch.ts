@@ -1,0 +1,72 @@
+// Starts the guard: as a process if possible, because only that can act after a crash or while the event loop is blocked.
+import { spawn } from "node:child_process";
+import type { Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { ignore } from "../errors.js";
+import { isPlainNode } from "../runtime.js";
+import { Guard } from "./guard.js";
+import { createMark } from "./marks.js";
+import type { Report, Request } from "./order.js";
+import { attempt } from "./processes.js";
+import { PROGRAM } from "./program.js";
+
+export interface Connection {
+  send(request: Request): void;
+  close(): void;
+}
+
+let isLaunching = false;
+
+/** Whether the process that is starting belongs to the guard. */
+export function isGuardStarting(): boolean {
+  return isLaunching;
+}
+
+/** @param onEnd Learns whether the process has ever worked. */
+export function launchProcess(onReport: (report: Report) => void, onEnd: (hasWorked: boolean) => void): Connection | undefined {
+  isLaunching = true;
+  const guard = attempt(() => (isPlainNode() ? spawnWithWitness() : undefined));
+  isLaunching = false;
+  if (!guard) {
+    return undefined;
+  }
+
+  let hasWorked = false;
+  createInterface(guard.output).on("error", ignore).on("line", (line) => {
+    hasWorked = true;
+    void (line && onReport(JSON.parse(line) as Report));
+  });
+  guard.output.on("close", () => onEnd(hasWorked));
+  return { send: (request) => guard.input.write(`${JSON.stringify(request)}\n`), close: () => guard.input.end() };
+}
+
+export function launchInside(onReport: (report: Report) => void): Connection {
+  const guard = new Guard(process.pid, onReport);
+  const onExit = () => guard.finish(ignore);
+  process.on("exit", onExit);
+  return { send: (request) => guard.receive(request), close: () => process.off("exit", onExit) };
+}
+
+/**
+ * The guard has its own session, so that it survives whatever the holder's process group gets. The witness stays in that group. Its
+ * death tells the guard that the commands have had a signal too, as after Ctrl+C.
+ */
+function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
+  const witness = spawn("cat", { ...createOptions(), stdio: ["pipe", "ignore", "ignore"] }).on("error", ignore);
+  try {
+    witness.unref();
+    const guard = spawn(process.execPath, ["-e", PROGRAM, `${process.pid}`, witness.pid ? "witness" : ""], {
+      ...createOptions(), detached: true, stdio: ["pipe", "pipe", "ignore", witness.pid ? witness.stdin : "ignore"],
+    }).on("error", ignore);
+    guard.unref();
+    const [input, output] = [guard.stdin, guard.stdout].map((pipe) => (pipe as Socket).on("error", ignore).unref());
+    return guard.pid ? { input: input!, output: output! } : undefined;
+  } finally {
+    witness.stdin?.destroy();
+  }
+}
+
+/** The mark tells these processes from the commands of threads. */
+function createOptions(): { cwd: string; env: NodeJS.ProcessEnv } {
+  return { cwd: "/", env: { ...process.env, NODE_OPTIONS: "", NODE_V8_COVERAGE: "", [createMark()]: "1" } };
+}

@@ -1,0 +1,34 @@
+// The guard's own process. It reads requests from its input, and writes reports, as lines of JSON. The end of its input is the end of
+// the holder. Its arguments are the holder's id and "witness", if one runs.
+import { Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { Guard } from "./guard.js";
+import type { Request } from "./order.js";
+
+/** A signal that ends the holder and its witness reaches them at slightly different times. */
+const WITNESS_MS = 30;
+
+const [, holder, witness] = process.argv;
+const guard = new Guard(Number(holder), (report) => process.stdout.write(`${JSON.stringify(report)}\n`));
+
+for (const signal of ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"]) {
+  process.on(signal, () => guard.spare(false));
+}
+
+if (witness) {
+  new Socket({ fd: 3 }).on("error", () => {}).on("close", () => guard.spare(true)).resume();
+}
+
+setInterval(() => {}, 3_600_000);
+process.stdout.on("error", () => {}).write("\n");
+
+// "killall node" must not end it.
+process.title = "coordination-guard";
+process.stdin.on("error", () => {}).on("close", () => setTimeout(() => guard.finish(() => process.exit()), WITNESS_MS));
+createInterface(process.stdin).on("error", () => {}).on("line", (line) => {
+  try {
+    guard.receive(JSON.parse(line) as Request);
+  } catch {
+    // The holder has died in the middle of a line.
+  }
+});

@@ -1,0 +1,56 @@
+// The holder's side of the guard. One guard serves all clients of a thread, from the first order until a minute after the last.
+import type { Warn } from "../errors.js";
+import { after } from "../time.js";
+import { type Connection, launchInside, launchProcess } from "./launch.js";
+import type { Order, Report } from "./order.js";
+
+const IDLE_MS = 60_000;
+
+interface Sent {
+  order: Order;
+  onEnd: (report: Report) => void;
+  warn: Warn;
+}
+
+const orders = new Map<number, Sent>();
+let connection: Connection | undefined;
+let stopIdleTimer: (() => void) | undefined;
+
+/** The order has left this process when the call returns, unless the guard is far behind. */
+export function sendOrder(sent: Sent): void {
+  stopIdleTimer?.();
+  orders.set(sent.order.id, sent);
+  (connection ??= connect(true)).send(sent.order);
+}
+
+export function cancelOrder(id: number): void {
+  if (!orders.delete(id)) {
+    return;
+  }
+
+  connection!.send(id);
+  if (orders.size === 0) {
+    stopIdleTimer = after(IDLE_MS, () => {
+      connection!.close();
+      connection = undefined;
+    });
+  }
+}
+
+function onReport(report: Report): void {
+  orders.get(report.id)?.onEnd(report);
+}
+
+function connect(mayLaunch: boolean): Connection {
+  const own = mayLaunch ? launchProcess(onReport, (hasWorked) => own === connection && replace(hasWorked)) : undefined;
+  return own ?? launchInside(onReport);
+}
+
+function replace(hasWorked: boolean): void {
+  stopIdleTimer?.();
+  connection = orders.size > 0 ? connect(hasWorked) : undefined;
+  orders.forEach(({ order }) => connection!.send(order));
+  if (!hasWorked) {
+    orders.values().next().value?.warn("the guard process has failed to start, so commands can outlive a crash of this process");
+  }
+}

@@ -1,0 +1,88 @@
+import { findNewMarks } from "./marks.js";
+import { findProcessIds, findStartedBy, type Process, readEnvironment, readStatus, readUptime, type Status } from "./processes.js";
+
+/** A new process has its parent's environment until it has loaded its program. */
+const YOUNG_MS = 2000;
+
+export interface Entry extends Status {
+  readonly marks: Set<string>;
+  /** Whether its environment is secret, as that of sudo, or was overwritten by a process title. */
+  isOpaque?: boolean;
+  /** Whether it is a child of the holder with a channel for messages. */
+  isFork?: boolean;
+  /** Whether a worker thread or a fork has started it. */
+  isFromWorker?: boolean;
+  /** Whether an order names it. Then it is no cleanup. */
+  isNamed?: boolean;
+  /** It has had a signal, and gets no SIGTERM before this time. A second one would interrupt its cleanup. */
+  sparedUntil: number;
+}
+
+/** The processes of the machine. It remembers what a process hides later, such as its parent. */
+export class Table {
+  readonly session: number | undefined;
+  readonly group: number | undefined;
+  #entries = new Map<number, Entry>();
+  #children = new Map<number, Entry[]>();
+
+  constructor(readonly holder: number) {
+    ({ session: this.session, group: this.group } = readStatus(holder) ?? {});
+  }
+
+  get all(): IteratorObject<Entry> {
+    return this.#entries.values();
+  }
+
+  /** Reads only the young and the watched processes again, because a machine can have thousands. */
+  refresh(watched: Set<Entry>): void {
+    const [time, pids] = [readUptime(), findProcessIds()];
+    const fromMain = new Set(findStartedBy(this.holder, this.holder));
+    const entries = pids.flatMap((pid) => {
+      const known = this.#entries.get(pid);
+      return (known && !watched.has(known) && time - known.startedAt > YOUNG_MS ? known : this.#read(pid, time)) ?? [];
+    });
+    const previous = this.#entries;
+    this.#entries = new Map(entries.map((entry) => [entry.pid, entry]));
+    this.#children = Map.groupBy(entries, (entry) => entry.parent);
+    for (const entry of entries.filter((one) => previous.get(one.pid) !== one)) {
+      entry.isFromWorker = entry.parent === this.holder ? !fromMain.has(entry.pid) : this.findParent(entry)?.isFork;
+    }
+  }
+
+  find({ pid, startedAt }: Process): Entry | undefined {
+    const entry = this.#entries.get(pid);
+    return entry?.startedAt === startedAt ? entry : undefined;
+  }
+
+  findChildren(parent: Entry): Entry[] {
+    return (this.#children.get(parent.pid) ?? []).filter((child) => child.startedAt >= parent.startedAt);
+  }
+
+  findParent(child: Entry): Entry | undefined {
+    const parent = this.#entries.get(child.parent);
+    return parent && parent.startedAt <= child.startedAt ? parent : undefined;
+  }
+
+  findAncestors(entry: Entry): Entry[] {
+    const parent = this.findParent(entry);
+    return parent ? [parent, ...this.findAncestors(parent)] : [];
+  }
+
+  #read(pid: number, time: number): Entry | undefined {
+    const status = readStatus(pid);
+    if (!status || pid === process.pid || pid === this.holder) {
+      return undefined;
+    }
+
+    const known = this.find(status);
+    const entry: Entry = Object.assign(known ?? { marks: new Set<string>(), sparedUntil: 0 }, status);
+    if (!known || time - entry.startedAt <= YOUNG_MS) {
+      const variables = readEnvironment(pid);
+      findNewMarks(variables).keys().forEach((mark) => entry.marks.add(mark));
+      entry.isOpaque = !variables || (variables.length > 1 && !variables.some((one) => one.includes("=")));
+      entry.isFork ||= entry.parent === this.holder && variables?.some((one) => one.startsWith("NODE_CHANNEL_FD="));
+    }
+
+    return entry;
+  }
+}

@@ -1,0 +1,58 @@
+// The commands of `execSync` and `spawnSync`. They block the renewals, so only the guard can end them in time.
+import { createMark } from "../guard/marks.js";
+import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
+import { checkVariables } from "./environment.js";
+import { findFlow } from "./flow.js";
+import { type Instructions, Watch } from "./watch.js";
+
+interface Binding {
+  spawn(options: { file: string; envPairs: string[] }): { status: number | null; error?: number };
+}
+
+/** Programs keep their own references to the functions of `node:child_process`, but all of those call this binding. */
+export function observeBlockingCommands(): void {
+  // Node's permission model refuses it.
+  const binding = attempt(findBinding);
+  const spawn = binding?.spawn;
+  if (binding && spawn) {
+    binding.spawn = (options) => run(options, spawn);
+  }
+}
+
+function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]): ReturnType<Binding["spawn"]> {
+  checkVariables(options.envPairs);
+  const owners = [...new Set(findFlow().map((lock) => lock.jobs))].filter((jobs) => jobs.acceptsWork);
+  if (owners.length === 0) {
+    return spawn(options);
+  }
+
+  const mark = createMark();
+  let instructions: Instructions = { mark, thread: findOwnThread() };
+  const watch = new Watch(() => instructions);
+  let result: ReturnType<Binding["spawn"]> | undefined;
+  try {
+    watch.setLocks(owners.map((jobs) => jobs.deadline));
+    return (result = spawn({ ...options, envPairs: [...options.envPairs, `${mark}=1`] }));
+  } finally {
+    if (result?.status === 0 && !result.error && !owners.some((jobs) => jobs.deadline.hasPassed)) {
+      watch.setLocks([]);
+    } else {
+      // A timeout ends only the command itself.
+      const patienceMs = Math.min(Number.MAX_SAFE_INTEGER, ...owners.map((jobs) => jobs.context.stopTimeoutMs));
+      instructions = { mark, stopAt: result?.error ? 0 : readUptime() + patienceMs };
+      const ended = watch.untilEnded();
+      owners.forEach((jobs) => jobs.add(`the descendants of ${options.file}`, ended));
+    }
+  }
+}
+
+function findBinding(): Binding {
+  // The option --pending-deprecation would report this call to the program's users.
+  const { noDeprecation } = process;
+  try {
+    Reflect.set(process, "noDeprecation", true);
+    return (process as unknown as { binding(name: string): Binding }).binding("spawn_sync");
+  } finally {
+    Reflect.set(process, "noDeprecation", noDeprecation);
+  }
+}
