@@ -50,7 +50,10 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     public async Task A_case_with_a_pool_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "pools.mjs", name, Endpoints)).Errors);
 
-    [Theory, InlineData("expiry"), InlineData("renewed"), InlineData("stubborn"), InlineData("trapped"), InlineData("once")]
+    [Fact]
+    public Task Commands_end_before_the_next_holder_starts_in_Node() => A_case_with_the_guard_passes_in_Node("expiry");
+
+    [Theory, InlineData("renewed"), InlineData("stubborn"), InlineData("trapped"), InlineData("once")]
     [InlineData("survivors"), InlineData("starting"), InlineData("crash"), InlineData("replaced"), InlineData("inside")]
     [InlineData("crowd"), InlineData("order")]
     public async Task A_case_with_the_guard_passes_in_Node(string name) =>
