@@ -17,17 +17,20 @@ export class Group {
     return this.#misses >= 2;
   }
 
+  /** Whether the next search is urgent. */
   get isEnding(): boolean {
-    return this.#wasEnding;
+    return this.#wasEnding || this.#misses > 0;
   }
 
   /** Returns the time at which its processes get SIGTERM, at the latest. */
   get dueAt(): number {
-    return Math.min(this.order.stopAt ?? Infinity, this.order.lostAt, this.order.killAt);
+    const { endsWithHolder, stopAt, lostAt, killAt } = this.order;
+    return endsWithHolder ? Infinity : Math.min(stopAt ?? Infinity, lostAt, killAt);
   }
 
   search(table: Table, time: number, isHolderDead: boolean): void {
     const { order } = this;
+    const isLost = isHolderDead || time >= order.lostAt;
     const named = (order.processes ?? []).flatMap((one) => table.find(one) ?? []);
     named.forEach((entry) => (entry.isNamed = true));
 
@@ -42,12 +45,12 @@ export class Group {
       || (fromThread.includes(entry.pid) && isNewAndUnmarked(entry))
       || (order.hasWorkers && isHolderDead && entry.session === table.session && (entry.isFork || entry.isFromWorker))
       // It may have the mark. After a loss, stopping a stranger is the smaller harm.
-      || (order.isEnvironment && (isHolderDead || time >= order.lostAt) && entry.isFromWorker && entry.isOpaque && isNewAndUnmarked(entry));
+      || (order.isEnvironment && isLost && entry.isFromWorker && entry.opaqueReads >= 2 && isNewAndUnmarked(entry));
 
     const members = new Set([...named, ...table.all.filter(isMember)]);
     members.forEach((entry) => table.findChildren(entry).forEach((child) => members.add(child)));
     this.members = new Set(members.values().filter(isRunning));
-    this.#wasEnding = isHolderDead || time >= this.dueAt || order.isAwaited === true;
+    this.#wasEnding = isHolderDead || time >= this.dueAt;
     this.#misses = members.size === 0 && (isHolderDead || order.isAwaited) ? this.#misses + 1 : 0;
   }
 }

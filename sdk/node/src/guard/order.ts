@@ -30,6 +30,8 @@ export interface Order extends Selection {
   lostAt: number;
   /** Shortly before the next holder can start. The processes get SIGKILL. */
   killAt: number;
+  /** Whether these times count only after the end of the holder. */
+  endsWithHolder?: boolean;
   /** Whether the holder wants a report when no process is left. That ends the order. */
   isAwaited?: boolean;
 }

@@ -1,4 +1,4 @@
-import { findNewMarks } from "./marks.js";
+import { findNewMarks, isMark } from "./marks.js";
 import { findProcessIds, findStartedBy, type Process, readEnvironment, readStatus, readUptime, type Status } from "./processes.js";
 
 /** A new process has its parent's environment until it has loaded its program. */
@@ -6,8 +6,11 @@ const YOUNG_MS = 2000;
 
 export interface Entry extends Status {
   readonly marks: Set<string>;
-  /** Whether its environment is secret, as that of sudo, or was overwritten by a process title. */
-  isOpaque?: boolean;
+  /**
+   * The reads in a row in which its environment was secret, as that of sudo, or mostly gone, as after `env -i` or a new process title.
+   * One proves nothing, because a process shows no environment while it loads a program.
+   */
+  opaqueReads: number;
   /** Whether it is a child of the holder with a channel for messages. */
   isFork?: boolean;
   /** Whether a worker thread or a fork has started it. */
@@ -22,6 +25,8 @@ export interface Entry extends Status {
 export class Table {
   readonly session: number | undefined;
   readonly group: number | undefined;
+  /** The variables that the guard has inherited from the holder. */
+  readonly #names = new Set(Object.keys(process.env).filter((name) => !isMark(name) && !name.startsWith("NODE_")));
   #entries = new Map<number, Entry>();
   #children = new Map<number, Entry[]>();
 
@@ -39,7 +44,7 @@ export class Table {
     const fromMain = new Set(findStartedBy(this.holder, this.holder));
     const entries = pids.flatMap((pid) => {
       const known = this.#entries.get(pid);
-      return (known && !watched.has(known) && time - known.startedAt > YOUNG_MS ? known : this.#read(pid, time)) ?? [];
+      return (known && !watched.has(known) && isSettled(known, time) ? known : this.#read(pid, time)) ?? [];
     });
     const previous = this.#entries;
     this.#entries = new Map(entries.map((entry) => [entry.pid, entry]));
@@ -75,14 +80,19 @@ export class Table {
     }
 
     const known = this.find(status);
-    const entry: Entry = Object.assign(known ?? { marks: new Set<string>(), sparedUntil: 0 }, status);
-    if (!known || time - entry.startedAt <= YOUNG_MS) {
+    const entry: Entry = Object.assign(known ?? { marks: new Set<string>(), opaqueReads: 0, sparedUntil: 0 }, status);
+    if (!known || !isSettled(entry, time)) {
       const variables = readEnvironment(pid);
       findNewMarks(variables).keys().forEach((mark) => entry.marks.add(mark));
-      entry.isOpaque = !variables || (variables.length > 1 && !variables.some((one) => one.includes("=")));
+      const inherited = (variables ?? []).filter((one) => this.#names.has(one.split("=", 1)[0]!));
+      entry.opaqueReads = inherited.length < this.#names.size / 2 ? entry.opaqueReads + 1 : 0;
       entry.isFork ||= entry.parent === this.holder && variables?.some((one) => one.startsWith("NODE_CHANNEL_FD="));
     }
 
     return entry;
   }
+}
+
+function isSettled({ startedAt, opaqueReads }: Entry, time: number): boolean {
+  return time - startedAt > YOUNG_MS && opaqueReads !== 1;
 }

@@ -1,8 +1,11 @@
 // The commands of `execSync` and `spawnSync`. They block the renewals, so only the guard can end them in time.
+import { LockLostError } from "../errors.js";
 import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
-import { checkVariables } from "./environment.js";
+import { findPatienceMs } from "./child.js";
 import { findFlow } from "./flow.js";
+import { findOldestLock } from "./held.js";
+import { findRefusal } from "./refusal.js";
 import { type Instructions, Watch } from "./watch.js";
 
 interface Binding {
@@ -20,29 +23,31 @@ export function observeBlockingCommands(): void {
 }
 
 function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]): ReturnType<Binding["spawn"]> {
-  checkVariables(options.envPairs);
+  const refusal = findRefusal(options.envPairs);
+  if (refusal) {
+    throw new LockLostError(refusal);
+  }
+
   const owners = [...new Set(findFlow().map((lock) => lock.jobs))].filter((jobs) => jobs.acceptsWork);
-  if (owners.length === 0) {
+  const oldest = findOldestLock();
+  if (!oldest) {
     return spawn(options);
   }
 
   const mark = createMark();
-  let instructions: Instructions = { mark, thread: findOwnThread() };
+  let instructions: Instructions | undefined = { mark, thread: findOwnThread(), endsWithHolder: owners.length === 0 };
   const watch = new Watch(() => instructions);
   let result: ReturnType<Binding["spawn"]> | undefined;
   try {
-    watch.setLocks(owners.map((jobs) => jobs.deadline));
+    watch.setLocks((owners.length > 0 ? owners : [oldest]).map((jobs) => jobs.deadline));
     return (result = spawn({ ...options, envPairs: [...options.envPairs, `${mark}=1`] }));
   } finally {
-    if (result?.status === 0 && !result.error && !owners.some((jobs) => jobs.deadline.hasPassed)) {
-      watch.setLocks([]);
-    } else {
-      // A timeout ends only the command itself.
-      const patienceMs = Math.min(Number.MAX_SAFE_INTEGER, ...owners.map((jobs) => jobs.context.stopTimeoutMs));
-      instructions = { mark, stopAt: result?.error ? 0 : readUptime() + patienceMs };
-      const ended = watch.untilEnded();
-      owners.forEach((jobs) => jobs.add(`the descendants of ${options.file}`, ended));
-    }
+    // A timeout ends only the command itself.
+    const hasFailed = result?.status !== 0 || !!result.error;
+    const stopAt = result?.error ? 0 : readUptime() + findPatienceMs(owners);
+    instructions = owners.length > 0 ? { mark, stopAt: hasFailed ? stopAt : undefined } : undefined;
+    const ended = watch.untilEnded();
+    owners.forEach((jobs) => hasFailed && jobs.addProcesses(`the descendants of ${options.file}`, ended));
   }
 }
 

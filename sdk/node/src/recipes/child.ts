@@ -2,6 +2,7 @@ import { ChildProcess } from "node:child_process";
 import { isMainThread, type Worker } from "node:worker_threads";
 import { findDescendants, type Process, readStatus, readUptime } from "../guard/processes.js";
 import { after } from "../time.js";
+import { findOldestLock } from "./held.js";
 import type { Jobs } from "./jobs.js";
 import { findThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
 import { type Instructions, Watch } from "./watch.js";
@@ -17,8 +18,14 @@ export interface Start {
   /** The signals in its options. */
   signals?: AbortSignal[];
   mark?: string;
+  isDetached?: boolean;
   /** The id that Linux has given to a worker thread. */
   thread?: number;
+}
+
+/** Returns the time that the descendants of a failed command get before SIGTERM. They can be cleaning up already. */
+export function findPatienceMs(owners: Jobs[]): number {
+  return Math.min(Number.MAX_SAFE_INTEGER, ...owners.map((jobs) => jobs.context.stopTimeoutMs));
 }
 
 /** A process or worker thread. If it is cut short, it keeps its locks until it has ended, and all the processes that it has started. */
@@ -29,7 +36,12 @@ export class Child {
   readonly #isWorker: boolean;
   #own: Process | undefined;
   #exited = Promise.resolve();
-  #ended: Promise<void> | undefined;
+  /** Resolves when its descendants have ended too, or its locks. */
+  #gone = Promise.resolve();
+  #isGone = false;
+  #hasOutput = true;
+  /** The state of its reference, which Node forgets at its exit. */
+  #wasReferenced = true;
   #isCutShort = false;
   #isSignalled = false;
   #isKilled = false;
@@ -52,10 +64,13 @@ export class Child {
     return handle instanceof ChildProcess ? !handle.pid || (handle.exitCode ?? handle.signalCode) !== null : handle.threadId === -1;
   }
 
-  /** Whether it is a process that the program waits for. Helpers and the workers of pools can be idle. */
-  get isCommand(): boolean {
-    const native = Reflect.get(this.handle, "_handle") as { hasRef?(): boolean } | undefined;
-    return !this.#isWorker && native?.hasRef?.() !== false;
+  get isGone(): boolean {
+    return this.#isGone;
+  }
+
+  /** Whether it is a process that the program waits for, or for whose output. The workers of pools can be idle. */
+  get isRunningCommand(): boolean {
+    return !this.#isWorker && this.#isReferenced && (!this.hasExited || this.#hasOutput);
   }
 
   get isTerminatedThread(): boolean {
@@ -66,10 +81,15 @@ export class Child {
     return this.handle instanceof ChildProcess ? this.handle.pid : undefined;
   }
 
+  get #isReferenced(): boolean {
+    const native = Reflect.get(this.handle, "_handle") as { hasRef?(): boolean } | undefined;
+    return (this.#wasReferenced = this.hasExited ? this.#wasReferenced : native?.hasRef?.() !== false);
+  }
+
   /** Returns whether it must not outlive a lock. */
   isWorkOf(jobs: Jobs): boolean {
     const role = this.#owners.get(jobs);
-    return role === "declared" || (role === "work" && this.isCommand);
+    return role === "declared" || (role === "work" && this.#pid !== undefined && this.#isReferenced);
   }
 
   addOwner(jobs: Jobs, isDeclared: boolean): void {
@@ -82,26 +102,33 @@ export class Child {
     this.update();
   }
 
-  /** Tells the guard about a change. */
+  /** Tells the guard about a change. Node can hide for which lock a command works, so each one ends with a holder at least. */
   update(): void {
-    this.#watch.setLocks([...this.#owners].filter(([, role]) => role !== "cleanup").map(([jobs]) => jobs.deadline));
+    const owners = [...this.#owners.keys()].filter((jobs) => !this.#isGone && this.#owners.get(jobs) !== "cleanup");
+    const oldest = owners.length === 0 && this.#pid && !this.hasExited && this.#isReferenced && findOldestLock(this.number);
+    this.#watch.setLocks((oldest ? [oldest] : owners).map((jobs) => jobs.deadline));
+    owners.forEach((jobs) => jobs.notify());
   }
 
   /** Called once, after its start. Its locks know of its exit before the program does. */
   followExit(onExit: () => void): void {
     const [{ handle }, pid] = [this, this.#pid];
     if (this.hasExited) {
+      this.#isGone = true;
       onExit();
       return;
     }
 
     void (pid && mainProcesses.add(pid));
+    handle.prependOnceListener("close", () => {
+      this.#hasOutput = false;
+      this.update();
+    });
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
-      // The workers of a pool also exit with 0 in the middle of a task, and so do scripts that the guard has stopped.
-      const isLost = this.#owners.keys().some((jobs) => jobs.deadline.hasPassed && this.isWorkOf(jobs));
-      void ((code === 0 && !this.#isWorker && !isLost) || this.cutShort());
+      // The workers of a pool also exit with 0 in the middle of a task.
+      void ((code === 0 && !this.#isWorker) || this.cutShort());
       void (pid ? mainProcesses.delete(pid) : after(THREAD_END_MS, recordMainProcesses));
-      this.#owners.keys().forEach((jobs) => jobs.disown(this));
+      this.#gone = this.#followDescendants();
       onExit();
       resolve();
     }));
@@ -124,11 +151,6 @@ export class Child {
     return result;
   }
 
-  terminate(): void {
-    this.#stopAt = 0;
-    this.cutShort();
-  }
-
   /** Called when it is told to end, or has failed. It makes its locks wait. */
   cutShort(): void {
     void (this.#isSignalled || this.#findDescendants());
@@ -138,7 +160,8 @@ export class Child {
   }
 
   untilEnded(): Promise<void> {
-    return (this.#ended ??= this.#exited.then(() => (this.#isCutShort ? this.#endDescendants() : undefined)));
+    const retaining = () => this.#owners.keys().next().value?.context.retaining(this.#gone);
+    return this.#exited.then(() => (this.#isCutShort ? retaining() : undefined));
   }
 
   /** This also finds the processes without its mark, which is impossible after its exit. */
@@ -148,29 +171,33 @@ export class Child {
     }
   }
 
-  /** It can stop its descendants in its own way, so they get their signal only after its exit. */
-  async #endDescendants(): Promise<void> {
+  /** It can stop its descendants in its own way, so they get a signal only now. Those of a successful command get one at a loss. */
+  async #followDescendants(): Promise<void> {
     const owners = [...this.#owners.keys()];
-    if (!this.#pid) {
+    if (!this.#pid && owners.length > 0) {
       this.#descendants.push(...await findThreadCommands(readUptime() - Math.max(...owners.map((jobs) => jobs.ageMs))));
     }
 
-    // After any other end than a kill through its object, they can be cleaning up already.
-    const patienceMs = Math.min(...owners.map((jobs) => jobs.context.stopTimeoutMs));
-    this.#stopAt ??= !this.#pid || this.#isSignalledAlone ? 0 : readUptime() + Math.min(patienceMs, Number.MAX_SAFE_INTEGER);
+    if (this.#isCutShort) {
+      this.#stopAt = !this.#pid || this.#isSignalledAlone ? 0 : readUptime() + findPatienceMs(owners);
+    }
+
+    this.update();
     await this.#watch.untilEnded();
+    this.#isGone = true;
+    this.#owners.keys().forEach((jobs) => jobs.disown(this));
   }
 
   #instruct(): Instructions | undefined {
     const [pid, hasWorkers] = [this.#pid, this.#isWorker && isMainThread];
-    if (!this.#owners.keys().some((jobs) => this.isWorkOf(jobs))) {
-      // It can be the worker of a pool that also serves others.
-      return hasWorkers ? { hasWorkers } : undefined;
+    const endsWithHolder = !this.#owners.keys().some((jobs) => this.isWorkOf(jobs));
+    if (this.#isGone || (endsWithHolder && (this.hasExited || !this.#isReferenced))) {
+      return undefined;
     }
 
     const own = pid && !this.hasExited ? (this.#own ??= readStatus(pid)) : undefined;
     return {
-      processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, hasWorkers,
+      processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, hasWorkers, endsWithHolder,
       thread: this.hasExited ? undefined : this.start.thread, signalled: this.#isSignalled ? own : undefined,
       stopAt: this.#stopAt, isKilled: this.#isKilled && this.hasExited,
     };

@@ -9,20 +9,20 @@ import { findThreads } from "../guard/processes.js";
 import { findSources } from "../signals.js";
 import { observeBlockingCommands } from "./blocking-commands.js";
 import { Child } from "./child.js";
-import { checkVariables } from "./environment.js";
 import { findFlow } from "./flow.js";
+import { findOldestLock, held } from "./held.js";
 import type { Jobs } from "./jobs.js";
+import { findRefusal, refuse } from "./refusal.js";
 import { recordMainProcesses } from "./thread-commands.js";
 
 /** Node's `spawn`, and all functions that use it, call this method with their options. */
 interface Spawner {
-  spawn(this: ChildProcess, options: { envPairs?: string[]; stdio?: unknown }): unknown;
+  spawn(this: ChildProcess, options: { file?: string; envPairs?: string[]; detached?: boolean; stdio?: unknown }): unknown;
 }
 
 const known = new WeakMap<ChildProcess | Worker, Child>();
 const running = new Set<Child>();
 let starts = 0;
-let locks = 0;
 
 /** The signals of locks. */
 export const signalOwners = new WeakMap<AbortSignal, Jobs>();
@@ -33,13 +33,16 @@ wrapMethods();
 observeBlockingCommands();
 
 /** Called when a lock is acquired. Returns the number that the next child gets. */
-export function addLock(): number {
-  locks++;
+export function addLock(jobs: Jobs): number {
+  held.set(jobs, starts);
   return starts;
 }
 
-export function removeLock(): void {
-  locks--;
+/** Called when a lock is lost or released. */
+export function removeLock(jobs: Jobs): void {
+  const wasOldest = running.size > 0 && findOldestLock() === jobs;
+  held.delete(jobs);
+  void (wasOldest && running.forEach((child) => child.update()));
 }
 
 /** Returns the children that run, from a number on. */
@@ -68,17 +71,22 @@ function wrapMethods(): void {
       return spawn.call(this, options);
     }
 
-    checkVariables(options?.envPairs);
-
     // Libraries pass their own options on, such as the `cancelSignal` of execa.
     const signals = Object.values(options ?? {}).filter((value) => value instanceof AbortSignal);
-    const mayWork = locks > 0 || (Array.isArray(options?.stdio) && options.stdio.includes("ipc"));
+    const declared = signals.flatMap(findSources).flatMap((signal) => signalOwners.get(signal) ?? []);
+    const refusal = findRefusal(options?.envPairs, declared);
+    if (refusal) {
+      return refuse(this, refusal, (file) => spawn.call(this, { ...options, file }));
+    }
+
+    const mayWork = held.size > 0 || (Array.isArray(options?.stdio) && options.stdio.includes("ipc"));
     const mark = mayWork && options?.envPairs && process.platform === "linux" ? createMark() : undefined;
     const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
-    const child = follow(new Child(this, starts++, { signals, mark }));
+    const child = follow(new Child(this, starts++, { signals, mark, isDetached: options.detached }));
     if (!child.hasExited) {
-      signals.flatMap(findSources).forEach((signal) => signalOwners.get(signal)?.own(child));
+      declared.forEach((jobs) => jobs.own(child));
       findFlow().forEach((lock) => lock.jobs.own(child, false));
+      child.update();
     }
 
     return result;

@@ -5,17 +5,22 @@ import type { Watch } from "./watch.js";
 
 /** The part of the TTL between a loss and SIGKILL. A lease is lost when a tenth is left. */
 const GRACE_SHARE = 0.05;
+const GRACE_MS_MAX = 1000;
 
 /** At a loss, the program's own signals come first. */
 const HEAD_START_MS = 50;
 
 /** The times by which the commands of a lock must end. It tells the guard about each renewal. */
 export class Deadline {
-  /** Whether the guard may have ended a command. */
+  /** Whether the lock has had a command, which the guard may have ended. */
   wasWatched = false;
   #watches: Set<Watch> | undefined;
 
   constructor(readonly position: Position) {}
+
+  get watches(): Watch[] {
+    return [...(this.#watches ?? [])];
+  }
 
   get hasPassed(): boolean {
     return now() >= this.position.deadline;
@@ -24,8 +29,10 @@ export class Deadline {
   /** Returns the uptimes for SIGTERM and SIGKILL. */
   read(): { lostAt: number; killAt: number } {
     const { deadline, lease, delayMs } = this.position;
-    const [lostAt, graceMs] = [readUptime() + deadline - now(), lease.ttlMs * GRACE_SHARE];
-    return { lostAt: lostAt + Math.min(HEAD_START_MS, graceMs / 2), killAt: lostAt + graceMs + delayMs };
+    const [lostAt, graceMs] = [readUptime() + deadline - now(), Math.min(lease.ttlMs * GRACE_SHARE, GRACE_MS_MAX)];
+
+    // After a removal, the next holder waits only for the delay.
+    return { lostAt: lostAt + Math.min(HEAD_START_MS, graceMs / 2), killAt: lostAt + Math.max(graceMs, delayMs - graceMs) };
   }
 
   /** A watched command would survive a crash for a moment, so the lease must then expire. */
@@ -33,7 +40,6 @@ export class Deadline {
     const { context, lease, ticket } = this.position;
     const watches = (this.#watches ??= new Set());
     void (isWatched ? watches.add(watch) : watches.delete(watch));
-    this.wasWatched = true;
     lease.onExtend = ticket.onExtend = watches.size > 0 ? () => queueMicrotask(() => this.report()) : undefined;
     context.leases.setCrashProof(lease, watches.size === 0);
   }

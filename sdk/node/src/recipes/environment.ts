@@ -4,8 +4,7 @@ import { existsSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { isAbsolute, resolve } from "node:path";
 import { isMainThread } from "node:worker_threads";
-import { LockLostError } from "../errors.js";
-import { createMark, findNewMarks, isMark } from "../guard/marks.js";
+import { createMark, isMark } from "../guard/marks.js";
 import { attempt } from "../guard/processes.js";
 import type { Deadline } from "./deadline.js";
 import { type Instructions, Watch } from "./watch.js";
@@ -15,13 +14,6 @@ type Variables = Record<string, string | undefined>;
 /** For workers. Returns whether the work of the lock that has given out this `env` must stop, like that lock's `isLost`. */
 export function isLockLost(env: Variables): boolean {
   return Object.entries(env).some(([name, flag]) => isMark(name) && isLowered(flag));
-}
-
-/** Refuses a command whose `env` is that of a lock that has stopped. A process that has that `env` itself can still clean up. */
-export function checkVariables(pairs: string[] | undefined): void {
-  if (findNewMarks(pairs).values().some(isLowered)) {
-    throw new LockLostError("the command has not started, because its env belongs to a lock whose work must stop");
-  }
 }
 
 /** A process that has these variables belongs to the lock, whatever has started it. */
@@ -73,7 +65,8 @@ export class Environment {
   }
 }
 
-function isLowered(flag: string | undefined): boolean {
+/** Returns whether the value of a mark names a file that is gone. */
+export function isLowered(flag: string | undefined): boolean {
   return flag !== undefined && isAbsolute(flag) && !existsSync(flag);
 }
 

@@ -12,6 +12,8 @@ const flow = new AsyncLocalStorage<Lock[]>();
 /** The results of `lock` and `tryLock`, until they have a scope. Node also shows them to an outer caller, so they are not published. */
 const results = new AsyncLocalStorage<{ lock?: Lock }[]>();
 
+const listenerFlows = new WeakSet<Lock[]>();
+
 /** Runs the work of a lock in a flow that also has the caller's locks. */
 export function runInFlow<T>(lock: Lock, work: (lock: Lock) => T): T {
   return flow.run(extendFlow(lock), work, lock);
@@ -24,7 +26,9 @@ export function enterFlow(lock: Lock): void {
 
 /** Calls the listeners of a lock. They have nothing to do with the locks of the caller. */
 export function runListeners(lock: Lock, call: () => void): void {
-  results.run([], () => flow.run([lock], call));
+  const locks = [lock];
+  listenerFlows.add(locks);
+  results.run([], () => flow.run(locks, call));
 }
 
 export function runOutsideFlow<T>(call: () => T): T {
@@ -34,7 +38,8 @@ export function runOutsideFlow<T>(call: () => T): T {
 /** Gives the commands in the rest of the calling function to the lock that it is acquiring. */
 export function expectInFlow(acquisition: Promise<Lock | null>): Promise<Lock | null> {
   // One that is still pending belongs to a concurrent call.
-  const [result, held] = [{} as { lock?: Lock }, (results.getStore() ?? []).filter(({ lock }) => lock?.isScoped === false)];
+  const held = (results.getStore() ?? []).filter(({ lock }) => lock?.isScoped === false && !lock.loss);
+  const result: { lock?: Lock } = {};
   results.enterWith([...held.slice(1 - HOLDS_MAX), result]);
   return acquisition.then((lock) => (result.lock = lock ?? undefined) ?? null);
 }
@@ -42,6 +47,12 @@ export function expectInFlow(acquisition: Promise<Lock | null>): Promise<Lock | 
 /** Returns the locks that own the caller's commands. Some can have ended. */
 export function findFlow(): Lock[] {
   return [...(flow.getStore() ?? []), ...(results.getStore() ?? []).flatMap(({ lock }) => (lock?.isScoped === false ? lock : []))];
+}
+
+/** Returns the locks in whose scope the caller is. A listener is in none. */
+export function findWork(): Lock[] {
+  const locks = flow.getStore() ?? [];
+  return listenerFlows.has(locks) ? [] : locks;
 }
 
 /** Returns the keys and fencing tokens of the caller's locks, or nothing. With long names, only the innermost ones fit. */

@@ -2,29 +2,17 @@ import { ChildProcess } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import type { Context } from "../context.js";
-import { CoordinationError, ignore } from "../errors.js";
+import { CoordinationError, ignore, LockLostError } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after, now } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
 import { Deadline } from "./deadline.js";
 import { Environment } from "./environment.js";
+import { Outcome } from "./outcome.js";
 import type { Position } from "./position.js";
 
 export type Job = PromiseLike<unknown> | ChildProcess | Worker;
-
-/** A promise that knows whether the program has asked for its outcome. */
-class Outcome<T> extends Promise<T> {
-  isRead = false;
-
-  // oxlint-disable-next-line unicorn/no-thenable
-  override then<A = T, B = never>(
-    onValue?: ((value: T) => A | PromiseLike<A>) | null, onError?: ((error: unknown) => B | PromiseLike<B>) | null,
-  ): Promise<A | B> {
-    this.isRead = true;
-    return super.then(onValue, onError);
-  }
-}
 
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
@@ -34,7 +22,7 @@ export class Jobs {
   readonly #since = now();
   readonly #running = new Set<{ name: string; child: Child | undefined }>();
   readonly #changed = new Condition();
-  readonly #firstChild = addLock();
+  readonly #firstChild = addLock(this);
   readonly #children = new Set<Child>();
   /** The children that are jobs. */
   readonly #kept = new Set<Child>();
@@ -62,6 +50,11 @@ export class Jobs {
   /** Whether a new command in its flow is work. After the signal for a loss, it can be a cleanup, such as that of an address. */
   get acceptsWork(): boolean {
     return !this.#isClosed && !this.#isLosing;
+  }
+
+  /** It reads the clock. It is false again after the release. */
+  get isLost(): boolean {
+    return !this.#isClosed && this.deadline.hasPassed;
   }
 
   get hasEnvironment(): boolean {
@@ -95,11 +88,15 @@ export class Jobs {
       throw error;
     }
 
+    if (typeof start === "function" && this.isLost) {
+      throw new LockLostError(`the job has not started, because ${this.key} is lost`);
+    }
+
     const job = typeof start === "function" ? start() : start;
     if (job instanceof ChildProcess || job instanceof Worker) {
       this.keep(observe(job));
 
-      // The processes of execa are also promises.
+      // The processes of older releases of execa are also promises.
       const outcome = "then" in job ? this.#trackPromise(job as PromiseLike<unknown>) : undefined;
       for (const name of outcome ? (["then", "catch", "finally"] as const) : []) {
         Reflect.defineProperty(job, name, { value: outcome![name].bind(outcome), configurable: true, writable: true });
@@ -112,7 +109,8 @@ export class Jobs {
       throw new TypeError("track needs a promise, a child process or a worker thread, or a function that returns one");
     }
 
-    // The promises of `exec` and `execFile` reject at a timeout or an abort, while their process still works.
+    // The promises of `exec`, `execFile` and execa reject at a timeout or an abort, while their process still works.
+    void ("nodeChildProcess" in job && job.nodeChildProcess instanceof ChildProcess && this.track(job.nodeChildProcess));
     const child = "child" in job && job.child instanceof ChildProcess ? { child: this.track(job.child) } : {};
     return Object.assign(this.#trackPromise(job), child);
   }
@@ -122,18 +120,22 @@ export class Jobs {
    * @param isDeclared Whether the program has said so. Otherwise it has only started in the lock's flow.
    */
   own(child: Child, isDeclared = true): void {
-    if (!this.#isClosed) {
+    if (!this.#isClosed && !child.isGone) {
       this.#children.add(child);
       child.addOwner(this, isDeclared);
     }
   }
 
-  /** Called when a child has exited. A job also waits for its descendants. */
+  /** Called when a child and its descendants have ended. */
   disown(child: Child): void {
-    if (!this.#kept.has(child) && this.#children.delete(child)) {
+    if (this.#children.delete(child)) {
       child.removeOwner(this);
       this.#changed.notify();
     }
+  }
+
+  notify(): void {
+    this.#changed.notify();
   }
 
   /** Makes a child a job. */
@@ -141,8 +143,8 @@ export class Jobs {
     if (!this.#kept.has(child)) {
       this.#kept.add(child);
       this.own(child);
-      const ended = child.untilEnded().finally(() => this.#kept.delete(child) && this.disown(child));
-      this.add(`${child.name} or its descendants`, ended, child);
+      const ended = child.untilEnded().finally(() => this.#kept.delete(child));
+      this.#add(`${child.name} or its descendants`, ended, child);
     }
 
     this.#changed.notify();
@@ -162,7 +164,12 @@ export class Jobs {
   /** Called at a loss, before the lock's signal. */
   lose(): void {
     this.#isLosing = true;
-    this.#children.forEach((child) => child.isWorkOf(this) && child.cutShort());
+    removeLock(this);
+    this.#children.forEach((child) => child.isWorkOf(this) && !child.hasExited && child.cutShort());
+    for (const watch of this.deadline.watches.filter((one) => one.isAwaited)) {
+      this.addProcesses("the descendants of its commands", watch.untilEnded());
+    }
+
     this.deadline.report();
   }
 
@@ -171,18 +178,12 @@ export class Jobs {
     void (this.#isStopped && this.#environment?.stop());
   }
 
-  /** Called when the holder's function has failed. It can have stopped its commands in a way that the client does not see. */
+  /** Called when the holder's function has failed. Its commands keep the lock. A detached one can be a service, such as a browser. */
   abandon(): void {
-    const findLeft = () => [...this.#children].filter((child) => child.isCommand && !this.#kept.has(child));
-    const wait = async () => {
-      await this.context.retaining(this.#changed.until(() => findLeft().length === 0, undefined, this.context.stopTimeoutMs));
-      for (const child of findLeft().filter((one) => one.isWorkOf(this))) {
-        child.terminate();
-        this.context.warn(`${child.name} gets SIGTERM, because the work of ${this.key} has failed; pass it to track to let it finish`);
-      }
-    };
-    if (findLeft().length > 0) {
-      this.add("its untracked processes", wait());
+    for (const child of [...this.#children].filter((one) => one.isRunningCommand && one.isWorkOf(this))) {
+      const limitMs = child.start.isDetached ? this.context.stopTimeoutMs : undefined;
+      const isOver = () => !this.#children.has(child) || !child.isRunningCommand;
+      this.addProcesses(child.name, this.#changed.until(isOver, undefined, limitMs));
     }
   }
 
@@ -219,26 +220,31 @@ export class Jobs {
     this.#isClosed = true;
     if (this.#environment) {
       const ended = this.#environment.untilEnded();
-      this.add("the processes with its env", ended);
+      this.addProcesses("the processes with its env", ended);
       await this.untilEnded();
       this.#environment = undefined;
       const names = this.#isCancelled ? "" : (await ended).join(", ");
       void (names && queueMicrotask(() => this.context.warn(`the release of ${this.key} has ended ${names}, which had its env`)));
     }
 
+    removeLock(this);
     for (const child of this.#children) {
-      if (child.isCommand && child.isWorkOf(this)) {
+      if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this)) {
         queueMicrotask(() => this.context.warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`));
       }
 
       this.disown(child);
     }
 
-    removeLock();
+    this.deadline.watches.forEach((watch) => watch.removeLock(this.deadline));
   }
 
-  /** Keeps the lock until a promise has resolved. */
-  add(name: string, ended: Promise<unknown>, child?: Child): void {
+  /** Keeps the lock, and this process, until some processes have ended. */
+  addProcesses(name: string, ended: Promise<unknown>): void {
+    this.#add(name, this.context.retaining(ended));
+  }
+
+  #add(name: string, ended: Promise<unknown>, child?: Child): void {
     const job = { name, child };
     this.#running.add(job);
     void ended.finally(() => {
@@ -250,7 +256,7 @@ export class Jobs {
   /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
   #trackPromise(job: PromiseLike<unknown>): Promise<unknown> {
     const outcome = new Outcome((resolve) => resolve(job));
-    this.add("a tracked promise", outcome.catch(async (error: unknown) => {
+    this.#add("a tracked promise", outcome.catch(async (error: unknown) => {
       await setImmediate();
       void (outcome.isRead || this.isStop(error) || this.context.warn(`a job of ${this.key} has failed`, error));
     }));

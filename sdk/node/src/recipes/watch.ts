@@ -17,6 +17,15 @@ export class Watch {
   /** @param instruct Returns nothing while the processes may outlive the locks. */
   constructor(readonly instruct: () => Instructions | undefined) {}
 
+  /** Whether only descendants are left. */
+  get isAwaited(): boolean {
+    return this.#ended !== undefined;
+  }
+
+  removeLock(deadline: Deadline): void {
+    this.setLocks(this.#deadlines.filter((one) => one !== deadline));
+  }
+
   setLocks(deadlines: Deadline[]): void {
     this.#deadlines.filter((deadline) => !deadlines.includes(deadline)).forEach((deadline) => deadline.set(this, false));
     deadlines.forEach((deadline) => deadline.set(this, true));
@@ -32,11 +41,12 @@ export class Watch {
       return;
     }
 
+    this.#deadlines.forEach((deadline) => (deadline.wasWatched ||= !instructions.endsWithHolder));
     const times = this.#deadlines.map((deadline) => deadline.read());
     const [lostAt, killAt] = [Math.min(...times.map((time) => time.lostAt)), Math.min(...times.map((time) => time.killAt))];
     const { isKilled, ...rest } = instructions;
     sendOrder({
-      order: { ...rest, id: this.#id, since: this.since, lostAt, killAt: isKilled ? 0 : killAt, isAwaited: this.#ended !== undefined },
+      order: { ...rest, id: this.#id, since: this.since, lostAt, killAt: isKilled ? 0 : killAt, isAwaited: this.isAwaited },
       onEnd: ({ ended }) => this.#ended?.resolve(ended),
       warn: this.#deadlines[0]!.position.context.warn,
     });
@@ -44,12 +54,10 @@ export class Watch {
 
   /** Waits until no process is left, and ends the watch. Returns the names of some that the guard has ended. */
   async untilEnded(): Promise<string[]> {
-    const letExit = this.#deadlines[0]?.position.context.retain();
     const { promise } = (this.#ended ??= Promise.withResolvers());
     this.send();
     const ended = await promise;
     this.setLocks([]);
-    letExit?.();
     return ended;
   }
 }

@@ -208,6 +208,11 @@ await runCase({
     });
     ok(warnings.some((warning) => warning.endsWith("unread")));
 
+    // Since its release 10, execa returns a promise that has its process.
+    const execa = () => Object.assign(Promise.resolve(), { nodeChildProcess: exec(command) });
+    const [tracked, running] = [scoped((lock) => lock.track(execa)), await connected()];
+    await assertHeldUntil(tracked, () => running.end());
+
     // SIGKILL reaches the descendants too, also after the exit of their shell.
     await client.withLock(name, async () => {
       const [child] = [exec(command), await connected()];
@@ -283,13 +288,16 @@ await runCase({
     const [call, [connection]] = [fail(patient, group, ({ pid }) => process.kill(-pid)).catch(() => {}), await once(server, "failed")];
     await assertHeldUntil(call, () => connection.end());
 
-    // A command that nothing has stopped gets SIGTERM, and keeps the lock until its end.
-    await rejects(fail(client, () => exec(script()), () => {}), /timeout/);
-    ok(warnings.some((warning) => warning.includes("gets SIGTERM")));
-    const stubbornly = () => exec(script('trap "" TERM;'));
-    const [failed, [left]] = [fail(client, stubbornly, () => {}).catch(() => {}), await once(server, "failed")];
-    equal(await other.tryLock(name, { waitMs: 500 }), null);
-    await Promise.all([patient.close(), assertHeldUntil(failed, () => left.end())]);
+    // A command that nothing has stopped finishes, also if only its output is still open. A detached one continues.
+    for (const command of [script(), `(${script()}) & exit 0`]) {
+      const [failed, [left]] = [fail(client, () => exec(command), () => {}).catch(() => {}), await once(server, "failed")];
+      equal(await other.tryLock(name, { waitMs: 500 }), null);
+      await assertHeldUntil(failed, () => left.end());
+    }
+
+    const [[service]] = await Promise.all([once(server, "failed"), rejects(fail(client, group, () => {}), /timeout/)]);
+    ok(warnings.some((warning) => warning.includes("continues without")));
+    await Promise.all([patient.close(), once(service.end(), "close")]);
   },
 
   /** The lock neither waits for these processes, nor signals them. */

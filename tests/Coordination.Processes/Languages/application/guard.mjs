@@ -1,5 +1,6 @@
 // The guard of Node, which ends the commands of a lock that is lost, or whose holder has ended.
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { exec, execSync, spawn } from "node:child_process";
 import { on, once, setMaxListeners } from "node:events";
 import fs, { mkdtempSync, rmSync } from "node:fs";
@@ -7,7 +8,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
-import { Client } from "coordination-client";
+import { Client, LockLostError } from "coordination-client";
 import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped } from "./cases.mjs";
 import { assertCleans, cleaning, run, startHolder, startThread, stubborn, WORKER } from "./processes.mjs";
 
@@ -23,6 +24,9 @@ await runCase({
       [spawned, "process.exit()"], [spawned, "process.kill(process.pid)"], [detached, 'process.kill(0, "SIGKILL")'],
       [spawned, 'process.kill(0, "SIGSTOP")'], [spawned, block], ['execSync(command, { stdio: "ignore" })', ""],
       ["thread().postMessage({ command, env: lock.env })", block], ["thread().postMessage({ command })", `${search}.then(process.exit)`],
+      ['spawn(`(${command}) & exit 0`, { shell: true, stdio: "ignore" })', `${search}.then(process.exit)`],
+      ['execSync(`(${command}) & exit 0`, { stdio: "ignore" })', `${search}.then(process.exit)`],
+      [`outside(() => ${spawned})`, "process.exit()"], ["fork().send({ command })", block],
       ["fork().send({ command, env: lock.env })", 'process.kill(process.pid, "SIGKILL")'],
     ].entries()) {
       const holder = startHolder(`${name}-${index}`, script('trap "" TERM;'), start, end, { ttlMs: 10_000 });
@@ -46,18 +50,44 @@ await runCase({
     await lock.release();
   },
 
-  /** At a loss, a command gets SIGKILL. One that starts after the signal can be a cleanup, and stays. */
+  /** At a loss, a command gets SIGKILL, and the next one does not start. A listener can clean up, and so can a leader. */
   async stubborn() {
-    let cleanup;
+    const cleanups = [];
+    const clean = async () => (exec(script()), cleanups.push(await connected()));
     await rejects(client.withLock(name, async (lock) => {
       const failed = promisify(exec)(script('trap "" TERM;'));
-      await Promise.all([connected().then(() => remove(lock)), stopped(lock)]);
-      exec(script());
-      [cleanup] = await Promise.all([connected(), rejects(failed)]);
+      const cleaned = new Promise((resolve) => lock.onLost(() => resolve(clean())));
+      await Promise.all([connected().then(() => remove(lock)), cleaned, rejects(failed)]);
+      await rejects(promisify(exec)("true"), LockLostError);
+      throws(() => execSync("true"), LockLostError);
+      throws(() => lock.track(() => Promise.resolve()), LockLostError);
       await failed;
     }), (error) => error.name === "LockLostError" && /Command failed/.test(error.cause.message));
-    ok(!cleanup.readableEnded);
-    await once(cleanup.end(), "close");
+
+    const resign = new AbortController();
+    await client.runAsLeader(name, async (leadership) => {
+      await Promise.all([stopped(leadership), remove(leadership)]);
+      await clean().finally(() => resign.abort());
+    }, resign);
+    equal(cleanups.filter((one) => !one.readableEnded).length, 2);
+    await Promise.all(cleanups.map((one) => once(one.end(), "close")));
+  },
+
+  /** The release of a lost lock waits for what a successful command has left. A command outside of the lock stays. */
+  async leftovers() {
+    const outside = AsyncResource.bind((start) => start());
+    for (const start of [exec, execSync]) {
+      let left, foreign;
+      await rejects(client.withLock(name, async (lock) => {
+        start(`(${script('trap "" TERM;')}) > /dev/null 2>&1 & exit 0`);
+        left = await connected();
+        outside(() => exec(script()));
+        foreign = await connected();
+        await Promise.all([stopped(lock), remove(lock)]);
+      }), LockLostError);
+      ok(left.readableEnded && !foreign.readableEnded);
+      await once(foreign.end(), "close");
+    }
   },
 
   /** A shell runs its trap only after its command. A loss cannot wait for that, also if a cancellation precedes it. */
@@ -161,6 +191,9 @@ await runCase({
       (await client.lock("${name}")).track(spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }));
       (await client.lock("${name}-env")).env;
       await new Promise((resolve) => client.withLock("${name}-ended", () => new Promise(() => spawn("true").on("close", resolve))));
+
+      // After this, the guard has seen that the command has left nothing.
+      await client.withLock("${name}-search", (lock) => void lock.env);
       process.kill(process.pid, "SIGKILL");`))]);
     const restarted = new Client(options);
     await restarted.withLock(`${name}-ended`, () => {});

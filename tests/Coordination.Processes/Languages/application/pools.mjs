@@ -166,10 +166,11 @@ await runCase({
   async late() {
     const worker = new Worker(`
       const { isLockLost } = require("coordination-client");
-      const { execSync, spawn } = require("node:child_process");
+      const { exec, execSync } = require("node:child_process");
       const port = require("node:worker_threads").parentPort;
-      const tryStart = (start, env) => { try { return start("true", { env }) && "started"; } catch (error) { return error.name; } };
-      port.on("message", (env) => port.postMessage([isLockLost(env), tryStart(spawn, env), tryStart(execSync, env)]));`, { eval: true });
+      const tryStart = (start, env) => Promise.try(start, "true", { env }).then(() => "started", (error) => error.name);
+      const tryAll = (env) => Promise.all([isLockLost(env), tryStart(require("node:util").promisify(exec), env), tryStart(execSync, env)]);
+      port.on("message", async (env) => port.postMessage(await tryAll(env)));`, { eval: true });
     const ask = async (env) => (worker.postMessage(env), (await once(worker, "message"))[0]);
     for (const end of [(lock) => Promise.all([stopped(lock), remove(lock)]), (lock) => lock.release()]) {
       const lock = await client.lock(name);
@@ -184,12 +185,12 @@ await runCase({
     await worker.terminate();
   },
 
-  /** A program overwrites its environment with its title. At a loss it ends, but not at the release of another lock. */
+  /** A program clears its environment, or overwrites it with its title. At a loss it ends, but not at the release of another lock. */
   async opaque() {
-    for (const worker of [startThread(), startFork()]) {
+    for (const [worker, command] of [[startThread(), titled()], [startFork(), titled()], [startThread(), `exec env -i ${script()}`]]) {
       const [lock, neighbour] = [await client.lock(name), await client.lock(`${name}-2`)];
       ok(neighbour.env);
-      worker.postMessage({ command: titled(), env: lock.env });
+      worker.postMessage({ command, env: lock.env });
       const connection = await connected();
       await neighbour.release();
       ok(!connection.readableEnded);

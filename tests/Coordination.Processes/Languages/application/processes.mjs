@@ -50,6 +50,7 @@ export function startHolder(lockName, command, start, end, options) {
     const thread = () => new Worker(worker, { eval: true });
     const fork = () => spawn(process.execPath, ["-e", worker], { stdio: ["ignore", "ignore", "ignore", "ipc"] });
     const remove = ${remove};
+    const outside = require("node:async_hooks").AsyncResource.bind((start) => start());
     const guards = [];
     async function guardHasStarted() {
       for (const { readFileSync } = require("node:fs"); ; await new Promise(setImmediate)) {
