@@ -41,12 +41,13 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("cancelled"), InlineData("options"), InlineData("bystanders"), InlineData("shells"), InlineData("unreferenced")]
     [InlineData("successors"), InlineData("interrupted"), InlineData("block"), InlineData("plain"), InlineData("synchronous")]
-    [InlineData("abandoned"), InlineData("spared")]
+    [InlineData("abandoned"), InlineData("spared"), InlineData("graceful"), InlineData("wrapped")]
     public async Task A_case_with_child_processes_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "children.mjs", name, Endpoints)).Errors);
 
     [Theory, InlineData("pool"), InlineData("forks"), InlineData("thread"), InlineData("environment"), InlineData("blocked")]
     [InlineData("queued"), InlineData("steps"), InlineData("late"), InlineData("opaque")]
+    [InlineData("orphaned"), InlineData("lazy")]
     public async Task A_case_with_a_pool_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "pools.mjs", name, Endpoints)).Errors);
 

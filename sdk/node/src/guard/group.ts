@@ -2,13 +2,21 @@ import type { Order } from "./order.js";
 import { findStartedBy, isRunning, TICK_MS } from "./processes.js";
 import type { Entry, Table } from "./table.js";
 
+/** A daemon leaves its parent within this time, or in a command that continues or succeeds. */
+const DAEMON_MS = 200;
+
+/** The time in which the guard learns that a command has failed. */
+const VERDICT_MS = 1000;
+
 /** The processes of an order. */
 export class Group {
   members = new Set<Entry>();
   readonly ended = new Set<string>();
   /** The searches in a row that have found nothing. */
   #misses = 0;
-  #wasEnding = false;
+  /** Members in other sessions that had a parent in the group, with the time until which they stay. */
+  #attached = new Map<Entry, number>();
+  #wasDue = false;
 
   constructor(public order: Order) {}
 
@@ -19,7 +27,7 @@ export class Group {
 
   /** Whether the next search is urgent. */
   get isEnding(): boolean {
-    return this.#wasEnding || this.#misses > 0;
+    return this.#wasDue || this.#misses > 0;
   }
 
   /** Returns the time at which its processes get SIGTERM, at the latest. */
@@ -30,27 +38,35 @@ export class Group {
 
   search(table: Table, time: number, isHolderDead: boolean): void {
     const { order } = this;
-    const isLost = isHolderDead || time >= order.lostAt;
+    const [isLost, isDue] = [isHolderDead || time >= order.lostAt, isHolderDead || time >= this.dueAt];
     const named = (order.processes ?? []).flatMap((one) => table.find(one) ?? []);
     named.forEach((entry) => (entry.isNamed = true));
 
-    // A daemon leaves its parent and its session, and thus its command.
+    // A daemon leaves its parent and its session, and thus its command. A tool whose wrapper has died is no daemon.
     const isNear = ({ session }: Entry) => order.isEnvironment || session === table.session || session === order.pid;
+    const isLeftBehind = (entry: Entry) =>
+      this.#attached.has(entry) && (isDue || order.stopAt !== undefined || time < this.#attached.get(entry)!);
     const fromThread = order.thread ? findStartedBy(table.holder, order.thread) : [];
     const isNewAndUnmarked = (entry: Entry) => entry.marks.size === 0 && entry.startedAt >= order.since - 2 * TICK_MS;
+
+    // It may have the mark. Stopping a stranger is the smaller harm after a loss, and none after the death of its worker.
+    const isSuspect = (entry: Entry) =>
+      entry.isFromWorker && entry.opaqueReads >= 2 && isNewAndUnmarked(entry) && (isLost || (isDue && table.hasLostWorker(entry)));
     const isMember = (entry: Entry) =>
-      (this.members.has(entry) && (this.#wasEnding || isNear(entry)))
+      (this.members.has(entry) && (this.#wasDue || isNear(entry) || isLeftBehind(entry)))
       || (entry.marks.has(order.mark!) && isNear(entry))
       || entry.session === order.pid
       || (fromThread.includes(entry.pid) && isNewAndUnmarked(entry))
       || (order.hasWorkers && isHolderDead && entry.session === table.session && (entry.isFork || entry.isFromWorker))
-      // It may have the mark. After a loss, stopping a stranger is the smaller harm.
-      || (order.isEnvironment && isLost && entry.isFromWorker && entry.opaqueReads >= 2 && isNewAndUnmarked(entry));
+      || (order.isEnvironment && isSuspect(entry));
 
     const members = new Set([...named, ...table.all.filter(isMember)]);
     members.forEach((entry) => table.findChildren(entry).forEach((child) => members.add(child)));
     this.members = new Set(members.values().filter(isRunning));
-    this.#wasEnding = isHolderDead || time >= this.dueAt;
+    const isAttached = (entry: Entry) => this.members.has(table.findParent(entry)!) && time - entry.startedAt > DAEMON_MS;
+    this.#attached = new Map(this.members.values().filter((entry) => !isNear(entry) && (isAttached(entry) || this.#attached.has(entry)))
+      .map((entry) => [entry, isAttached(entry) ? time + VERDICT_MS : this.#attached.get(entry)!]));
+    this.#wasDue = isDue;
     this.#misses = members.size === 0 && (isHolderDead || order.isAwaited) ? this.#misses + 1 : 0;
   }
 }

@@ -28,6 +28,7 @@ export class Table {
   /** The variables that the guard has inherited from the holder. */
   readonly #names = new Set(Object.keys(process.env).filter((name) => !isMark(name) && !name.startsWith("NODE_")));
   #entries = new Map<number, Entry>();
+  #fromMain = new Set<number>();
   #children = new Map<number, Entry[]>();
 
   constructor(readonly holder: number) {
@@ -41,7 +42,7 @@ export class Table {
   /** Reads only the young and the watched processes again, because a machine can have thousands. */
   refresh(watched: Set<Entry>): void {
     const [time, pids] = [readUptime(), findProcessIds()];
-    const fromMain = new Set(findStartedBy(this.holder, this.holder));
+    this.#fromMain = new Set(findStartedBy(this.holder, this.holder));
     const entries = pids.flatMap((pid) => {
       const known = this.#entries.get(pid);
       return (known && !watched.has(known) && isSettled(known, time) ? known : this.#read(pid, time)) ?? [];
@@ -50,13 +51,19 @@ export class Table {
     this.#entries = new Map(entries.map((entry) => [entry.pid, entry]));
     this.#children = Map.groupBy(entries, (entry) => entry.parent);
     for (const entry of entries.filter((one) => previous.get(one.pid) !== one)) {
-      entry.isFromWorker = entry.parent === this.holder ? !fromMain.has(entry.pid) : this.findParent(entry)?.isFork;
+      entry.isFromWorker = entry.parent === this.holder ? !this.#fromMain.has(entry.pid) : this.findParent(entry)?.isFork;
     }
   }
 
   find({ pid, startedAt }: Process): Entry | undefined {
     const entry = this.#entries.get(pid);
     return entry?.startedAt === startedAt ? entry : undefined;
+  }
+
+  /** Returns whether the worker that has started it is dead. The main thread inherits the children of a thread. */
+  hasLostWorker(entry: Entry): boolean {
+    const isOrphan = entry.parent === this.holder ? this.#fromMain.has(entry.pid) : !this.findParent(entry)?.isFork;
+    return isOrphan && entry.session === this.session;
   }
 
   findChildren(parent: Entry): Entry[] {

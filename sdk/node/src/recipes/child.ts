@@ -1,4 +1,5 @@
 import { ChildProcess } from "node:child_process";
+import { addAbortListener } from "node:events";
 import { isMainThread, type Worker } from "node:worker_threads";
 import { findDescendants, type Process, readStatus, readUptime } from "../guard/processes.js";
 import { after } from "../time.js";
@@ -33,7 +34,9 @@ export class Child {
   readonly #owners = new Map<Jobs, Role>();
   readonly #watch = new Watch(() => this.#instruct());
   readonly #descendants: Process[] = [];
-  readonly #isWorker: boolean;
+  readonly #isFork: boolean;
+  /** Whether it gets tasks, as the worker of a pool does. A fork that never gets a message is a script. */
+  #isWorker: boolean;
   #own: Process | undefined;
   #exited = Promise.resolve();
   /** Resolves when its descendants have ended too, or its locks. */
@@ -49,9 +52,13 @@ export class Child {
   #isSignalledAlone = false;
   #stopAt: number | undefined;
 
-  /** @param number The count of earlier starts. */
+  /** @param number The count of earlier starts, or -1 if its start was not observed. */
   constructor(readonly handle: ChildProcess | Worker, readonly number: number, readonly start: Start = {}) {
-    this.#isWorker = !(handle instanceof ChildProcess) || handle.connected;
+    this.#isFork = handle instanceof ChildProcess && handle.connected;
+    this.#isWorker = !(handle instanceof ChildProcess) || (this.#isFork && number < 0);
+    if (handle instanceof ChildProcess && this.#isFork) {
+      handle.send = new Proxy(handle.send, { apply: (send, self, values) => ((this.#isWorker = true), Reflect.apply(send, self, values)) });
+    }
   }
 
   get name(): string {
@@ -68,7 +75,12 @@ export class Child {
     return this.#isGone;
   }
 
-  /** Whether it is a process that the program waits for, or for whose output. The workers of pools can be idle. */
+  /** Whether it can be meant to outlast the work, as a browser or the idle worker of a pool. */
+  get mayBeService(): boolean {
+    return this.#isFork || this.start.isDetached === true;
+  }
+
+  /** Whether it is a process that the program waits for, or for whose output. */
   get isRunningCommand(): boolean {
     return !this.#isWorker && this.#isReferenced && (!this.hasExited || this.#hasOutput);
   }
@@ -97,6 +109,20 @@ export class Child {
     this.update();
   }
 
+  /** Called when a lock is lost. Returns whether it ends only because it has started in that lock's flow. */
+  lose(jobs: Jobs): boolean {
+    const isInferred = this.#owners.get(jobs) === "work";
+
+    // After a removal, the other locks are still held, and a pool's worker also serves them.
+    if (isInferred && this.#isWorker && jobs.deadline.position.isRemoved) {
+      jobs.disown(this);
+    }
+
+    const isEnded = this.isWorkOf(jobs) && !this.hasExited;
+    void (isEnded && this.cutShort());
+    return isEnded && isInferred;
+  }
+
   removeOwner(jobs: Jobs): void {
     this.#owners.delete(jobs);
     this.update();
@@ -120,11 +146,16 @@ export class Child {
     }
 
     void (pid && mainProcesses.add(pid));
+
+    // A library can stop it with a message instead of a signal, as execa's `gracefulCancel` does.
+    const subscriptions = (this.start.signals ?? []).map((signal) => addAbortListener(signal, () => this.hasExited || this.cutShort()));
     handle.prependOnceListener("close", () => {
       this.#hasOutput = false;
       this.update();
     });
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
+      subscriptions.forEach((subscription) => subscription[Symbol.dispose]());
+
       // The workers of a pool also exit with 0 in the middle of a task.
       void ((code === 0 && !this.#isWorker) || this.cutShort());
       void (pid ? mainProcesses.delete(pid) : after(THREAD_END_MS, recordMainProcesses));
@@ -189,7 +220,7 @@ export class Child {
   }
 
   #instruct(): Instructions | undefined {
-    const [pid, hasWorkers] = [this.#pid, this.#isWorker && isMainThread];
+    const [pid, hasWorkers] = [this.#pid, (this.#isWorker || this.#isFork) && isMainThread];
     const endsWithHolder = !this.#owners.keys().some((jobs) => this.isWorkOf(jobs));
     if (this.#isGone || (endsWithHolder && (this.hasExited || !this.#isReferenced))) {
       return undefined;

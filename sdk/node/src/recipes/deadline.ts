@@ -28,11 +28,12 @@ export class Deadline {
 
   /** Returns the uptimes for SIGTERM and SIGKILL. */
   read(): { lostAt: number; killAt: number } {
-    const { deadline, lease, delayMs } = this.position;
+    const { deadline, lease, delayMs, isRemoved } = this.position;
     const [lostAt, graceMs] = [readUptime() + deadline - now(), Math.min(lease.ttlMs * GRACE_SHARE, GRACE_MS_MAX)];
 
     // After a removal, the next holder waits only for the delay.
-    return { lostAt: lostAt + Math.min(HEAD_START_MS, graceMs / 2), killAt: lostAt + Math.max(graceMs, delayMs - graceMs) };
+    const headStartMs = Math.min(HEAD_START_MS, graceMs / 2);
+    return { lostAt: lostAt + headStartMs, killAt: lostAt + Math.max(isRemoved ? 2 * headStartMs : graceMs, delayMs - graceMs) };
   }
 
   /** A watched command would survive a crash for a moment, so the lease must then expire. */

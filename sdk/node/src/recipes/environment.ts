@@ -19,7 +19,8 @@ export function isLockLost(env: Variables): boolean {
 /** A process that has these variables belongs to the lock, whatever has started it. */
 export class Environment {
   readonly #mark = createMark();
-  readonly #flag = [tmpdir(), "/dev/shm"].map((folder) => resolve(folder, this.#mark)).find(tryCreate);
+  /** The dot hides it from `rm *`. */
+  readonly #flag = [tmpdir(), "/dev/shm"].map((folder) => resolve(folder, `.${this.#mark}`)).find(tryCreate);
   readonly #watch = new Watch(() => this.#instruct());
   #isStopped = false;
   #interruptions = 0;

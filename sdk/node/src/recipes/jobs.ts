@@ -165,7 +165,10 @@ export class Jobs {
   lose(): void {
     this.#isLosing = true;
     removeLock(this);
-    this.#children.forEach((child) => child.isWorkOf(this) && !child.hasExited && child.cutShort());
+    for (const { name } of [...this.#children].filter((child) => child.lose(this))) {
+      this.#warn(`${name} is ended, because it has started under ${this.key}, which is lost`);
+    }
+
     for (const watch of this.deadline.watches.filter((one) => one.isAwaited)) {
       this.addProcesses("the descendants of its commands", watch.untilEnded());
     }
@@ -178,10 +181,10 @@ export class Jobs {
     void (this.#isStopped && this.#environment?.stop());
   }
 
-  /** Called when the holder's function has failed. Its commands keep the lock. A detached one can be a service, such as a browser. */
+  /** Called when the holder's function has failed. Its commands keep the lock. A possible service does that only for a while. */
   abandon(): void {
     for (const child of [...this.#children].filter((one) => one.isRunningCommand && one.isWorkOf(this))) {
-      const limitMs = child.start.isDetached ? this.context.stopTimeoutMs : undefined;
+      const limitMs = child.mayBeService ? this.context.stopTimeoutMs : undefined;
       const isOver = () => !this.#children.has(child) || !child.isRunningCommand;
       this.addProcesses(child.name, this.#changed.until(isOver, undefined, limitMs));
     }
@@ -223,14 +226,18 @@ export class Jobs {
       this.addProcesses("the processes with its env", ended);
       await this.untilEnded();
       this.#environment = undefined;
-      const names = this.#isCancelled ? "" : (await ended).join(", ");
-      void (names && queueMicrotask(() => this.context.warn(`the release of ${this.key} has ended ${names}, which had its env`)));
+      const names = (await ended).join(", ");
+      if (names && this.#isLosing) {
+        this.#warn(`the loss of ${this.key} has ended ${names}, which had its env, or hid their own`);
+      } else if (names && !this.#isCancelled) {
+        this.#warn(`the release of ${this.key} has ended ${names}, which had its env`);
+      }
     }
 
     removeLock(this);
     for (const child of this.#children) {
       if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this)) {
-        queueMicrotask(() => this.context.warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`));
+        this.#warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`);
       }
 
       this.disown(child);
@@ -262,6 +269,11 @@ export class Jobs {
     }));
     outcome.isRead = false;
     return outcome;
+  }
+
+  /** A callback that throws must not interrupt a loss or a release. */
+  #warn(message: string): void {
+    queueMicrotask(() => this.context.warn(message));
   }
 
   #listNames(): string {

@@ -16,6 +16,8 @@ export class Position {
   readonly changed = new Condition();
   /** The reason why it may no longer be in the queue. */
   loss: string | undefined;
+  /** Whether it was lost before its deadline. The next holder can then run already. */
+  isRemoved = false;
   onLoss: (() => void) | undefined;
   /** The delay marker that this holder has written. */
   marker: string | undefined;
@@ -83,6 +85,7 @@ export class Position {
   lose(reason: string): void {
     if (!this.loss && !this.#leaving) {
       this.loss = reason;
+      this.isRemoved = now() < this.deadline;
       this.#lostAt = Math.min(now(), this.deadline);
       this.context.session.change().drop(this.lease);
       this.context.session.change().tickets.forget(this.ticket);

@@ -9,7 +9,7 @@ import { Client } from "coordination-client";
 import {
   assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, using, warnings,
 } from "./cases.mjs";
-import { cleaning, run, stubborn } from "./processes.mjs";
+import { awaitSearch, run, stubborn } from "./processes.mjs";
 
 await runCase({
   async cancelled() {
@@ -265,6 +265,29 @@ await runCase({
     await once(kept.connection.end(), "close");
   },
 
+  /** A library stops a fork with a message when its signal aborts. */
+  async graceful() {
+    const program = `require("node:child_process").spawnSync("sh", ["-c", ${JSON.stringify(script())}])`;
+    const options = (lock) => ({ stdio: ["ignore", "ignore", "ignore", "ipc"], cancelSignal: lock.signal });
+    const call = client.withLock(name, (lock) => void spawn(process.execPath, ["-e", program], options(lock)));
+    const connection = await connected();
+    await assertHeldUntil(call, () => connection.end());
+  },
+
+  /** A tool has its own session, and its wrapper dies. */
+  async wrapped() {
+    const connection = await client.withLock(name, async () => {
+      const [wrapper, tool] = [exec(`exec setsid --fork --wait sh -c "${script()}"`), await connected()];
+
+      // The tool is older than a daemon that leaves its parent.
+      for (const begin = uptime(); uptime() < begin + 0.25; await awaitSearch());
+      await awaitSearch();
+      await Promise.all([once(wrapper, "exit"), process.kill(wrapper.pid, "SIGKILL")]);
+      return tool;
+    });
+    ok(connection.readableEnded);
+  },
+
   /** The shell of `execSync` is killed, and leaves its command behind. */
   async synchronous() {
     const command = `trap "" TERM; (${script()}) & kill -KILL $$`;
@@ -312,6 +335,11 @@ await runCase({
       await Promise.all([once(child, "exit"), child.kill()]);
     });
     await Promise.all([keep(), client.withLock(name, (lock) => void lock.track(exec(`(${script()}) & exit 0`)))]);
+
+    // So does a script in a fork.
+    const program = `require("node:child_process").spawn(${JSON.stringify(script())}, { shell: true, stdio: "ignore" }).unref()`;
+    const fork = () => spawn(process.execPath, ["-e", program], { stdio: ["ignore", "ignore", "ignore", "ipc"] });
+    await Promise.all([keep(), client.withLock(name, (lock) => void lock.track(fork))]);
 
     // The program kills its own process in the turn of a cancellation.
     const { call, lock } = await new Promise((resolve) => {

@@ -1,6 +1,5 @@
 // The guard of Node, which ends the commands of a lock that is lost, or whose holder has ended.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
-import { AsyncResource } from "node:async_hooks";
 import { exec, execSync, spawn } from "node:child_process";
 import { on, once, setMaxListeners } from "node:events";
 import fs, { mkdtempSync, rmSync } from "node:fs";
@@ -10,7 +9,7 @@ import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { Client, LockLostError } from "coordination-client";
 import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped } from "./cases.mjs";
-import { assertCleans, cleaning, run, startHolder, startThread, stubborn, WORKER } from "./processes.mjs";
+import { assertCleans, cleaning, outside, run, startHolder, startThread, stubborn, WORKER } from "./processes.mjs";
 
 await runCase({
   /** Commands that ignore SIGTERM end before the next holder starts, whatever has happened to their holder. */
@@ -75,7 +74,6 @@ await runCase({
 
   /** The release of a lost lock waits for what a successful command has left. A command outside of the lock stays. */
   async leftovers() {
-    const outside = AsyncResource.bind((start) => start());
     for (const start of [exec, execSync]) {
       let left, foreign;
       await rejects(client.withLock(name, async (lock) => {

@@ -1,10 +1,10 @@
 // The commands that worker threads and forks start for a lock in Node.
-import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict";
 import { exec, execSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { assertHeldUntil, client, connected, name, other, remove, runCase, script, server, stopped, using, warnings } from "./cases.mjs";
-import { startFork, startThread, titled, WORKER } from "./processes.mjs";
+import { awaitSearch, outside, startFork, startThread, titled, WORKER } from "./processes.mjs";
 
 await runCase({
   /** A pool is older than the first lock, and ends its worker when the signal aborts. */
@@ -98,7 +98,7 @@ await runCase({
     const late = held.env;
     equal(await other.tryLock(`${name}-2`, { waitMs: 300 }), null);
     worker.postMessage({ command: "exec sleep 600", env: late, isReported: true });
-    equal((await once(worker, "message"))[0], "SIGTERM");
+    match((await once(worker, "message"))[0], /SIGTERM|SIGKILL/);
     server.emit("done");
     await held.release();
     ok(!foreign.readableEnded);
@@ -134,7 +134,7 @@ await runCase({
 
   /** A queued task starts its command while that of another task cleans up. */
   async queued() {
-    const [worker, lock] = [startThread(), await client.lock(name)];
+    const [worker, lock] = [startThread(), await client.lock(name, { lockDelayMs: 600_000 })];
     const { env } = lock;
     lock.track(once(server, "done"));
     const socket = `/dev/tcp/127.0.0.1/${server.address().port}`;
@@ -158,7 +158,7 @@ await runCase({
     await Promise.all([stopped(lock), remove(lock)]);
     await client.withLock(`${name}-2`, async () => equal(await other.tryLock(`${name}-2`, { waitMs: 500 }), null));
     worker.postMessage({ command: "exec sleep 600", env, isReported: true });
-    equal((await once(worker, "message"))[0], "SIGTERM");
+    match((await once(worker, "message"))[0], /SIGTERM|SIGKILL/);
     await Promise.all([lock.release(), worker.terminate()]);
   },
 
@@ -197,5 +197,32 @@ await runCase({
       await Promise.all([once(connection, "close"), remove(lock)]);
       await Promise.all([lock.release(), worker.terminate()]);
     }
+  },
+
+  /** A worker dies, and leaves a command that hides its mark. */
+  async orphaned() {
+    for (const worker of [startThread(), startFork()]) {
+      const connection = await client.withLock(name, async ({ env }) => {
+        worker.postMessage({ command: titled(), env });
+        const started = await connected();
+        await awaitSearch();
+        await outside(() => worker.terminate());
+        return started;
+      });
+      ok(connection.readableEnded);
+    }
+  },
+
+  /** A pool forks its worker inside a lock, which is removed. The worker also serves others. */
+  async lazy() {
+    const lock = await client.lock(name);
+    const worker = startFork();
+    worker.postMessage({ command: script() });
+    const connection = await connected();
+    await Promise.all([stopped(lock), remove(lock)]);
+    await lock.release();
+    ok(!connection.readableEnded);
+    await once(connection.end(), "close");
+    await worker.terminate();
   },
 });

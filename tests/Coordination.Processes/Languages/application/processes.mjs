@@ -1,10 +1,11 @@
 // The commands, workers and holders that the cases for Node's child processes start.
 import { equal } from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
-import { endpoints, name, other, remove, script, server } from "./cases.mjs";
+import { client, endpoints, name, other, remove, script, server } from "./cases.mjs";
 
 const { port } = server.address();
 
@@ -39,7 +40,13 @@ export async function assertCleans(connection) {
   await once(connection.end(), "close");
 }
 
-export const titled = () => `exec perl -MIO::Socket::INET -e '$0 = "job"; readline IO::Socket::INET->new("127.0.0.1:${port}")'`;
+/** Waits until the guard has searched twice. */
+export const awaitSearch = () => client.withLock(`${name}-search`, (lock) => void lock.env);
+
+/** Runs a function outside of all locks. */
+export const outside = AsyncResource.bind((start) => start());
+
+export const titled = () => `exec perl -e '$0 = "job"; require IO::Socket::INET; readline IO::Socket::INET->new("127.0.0.1:${port}")'`;
 
 /** Starts a holder in its own process group. It runs `start` under a lock, and `end` when it gets input. */
 export function startHolder(lockName, command, start, end, options) {
