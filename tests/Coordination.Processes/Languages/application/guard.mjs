@@ -1,15 +1,14 @@
 // The guard of Node, which ends the commands of a lock that is lost, or whose holder has ended.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
-import { exec, execSync, spawn } from "node:child_process";
+import { exec, execSync } from "node:child_process";
 import { on, once, setMaxListeners } from "node:events";
 import fs, { mkdtempSync, rmSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
-import { Worker } from "node:worker_threads";
 import { Client, LockLostError } from "coordination-client";
 import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped } from "./cases.mjs";
-import { assertCleans, cleaning, outside, run, startHolder, startThread, stubborn, WORKER } from "./processes.mjs";
+import { assertCleans, cleaning, outside, run, startHolder, startThread, WORKER } from "./processes.mjs";
 
 await runCase({
   /** Commands that ignore SIGTERM end before the next holder starts, whatever has happened to their holder. */
