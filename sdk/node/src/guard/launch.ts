@@ -1,9 +1,9 @@
 // Starts the guard: as a process if possible, because only that can act after a crash or while the event loop is blocked.
 import { spawn } from "node:child_process";
+import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { ignore } from "../errors.js";
-import { isPlainNode } from "../runtime.js";
 import { Guard } from "./guard.js";
 import { createMark } from "./marks.js";
 import type { Report, Request } from "./order.js";
@@ -25,7 +25,7 @@ export function isGuardStarting(): boolean {
 /** @param onEnd Learns whether the process has ever worked. */
 export function launchProcess(onReport: (report: Report) => void, onEnd: (hasWorked: boolean) => void): Connection | undefined {
   isLaunching = true;
-  const guard = attempt(() => (isPlainNode() ? spawnWithWitness() : undefined));
+  const guard = attempt(spawnWithWitness);
   isLaunching = false;
   if (!guard) {
     return undefined;
@@ -55,7 +55,10 @@ function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
   const witness = spawn("cat", { ...createOptions(), stdio: ["pipe", "ignore", "ignore"] }).on("error", ignore);
   try {
     witness.unref();
-    const guard = spawn(process.execPath, ["-e", PROGRAM, `${process.pid}`, witness.pid ? "witness" : ""], {
+
+    // An upgrade can have deleted the file.
+    const node = existsSync(process.execPath) ? process.execPath : "/proc/self/exe";
+    const guard = spawn(node, ["-e", PROGRAM, `${process.pid}`, witness.pid ? "witness" : ""], {
       ...createOptions(), detached: true, stdio: ["pipe", "pipe", "ignore", witness.pid ? witness.stdin : "ignore"],
     }).on("error", ignore);
     guard.unref();

@@ -1,8 +1,10 @@
 // The holder's side of the guard. One guard serves all clients of a thread, from the first order until a minute after the last.
 import type { Warn } from "../errors.js";
+import { isPlainNode } from "../runtime.js";
 import { after } from "../time.js";
 import { type Connection, launchInside, launchProcess } from "./launch.js";
 import type { Order, Report } from "./order.js";
+import { attempt } from "./processes.js";
 
 const IDLE_MS = 60_000;
 
@@ -42,7 +44,13 @@ function onReport(report: Report): void {
 }
 
 function connect(mayLaunch: boolean): Connection {
-  const own = mayLaunch ? launchProcess(onReport, (hasWorked) => own === connection && replace(hasWorked)) : undefined;
+  const isPossible = attempt(isPlainNode);
+  const own = mayLaunch && isPossible ? launchProcess(onReport, (hasWorked) => own === connection && replace(hasWorked)) : undefined;
+  if (!own && isPossible) {
+    const { warn } = orders.values().next().value!;
+    queueMicrotask(() => warn("the guard process has failed to start, so commands can outlive a crash of this process"));
+  }
+
   return own ?? launchInside(onReport);
 }
 
@@ -50,7 +58,4 @@ function replace(hasWorked: boolean): void {
   stopIdleTimer?.();
   connection = orders.size > 0 ? connect(hasWorked) : undefined;
   orders.forEach(({ order }) => connection!.send(order));
-  if (!hasWorked) {
-    orders.values().next().value?.warn("the guard process has failed to start, so commands can outlive a crash of this process");
-  }
 }

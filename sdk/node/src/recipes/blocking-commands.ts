@@ -2,7 +2,6 @@
 import { LockLostError } from "../errors.js";
 import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
-import { findPatienceMs } from "./child.js";
 import { findFlow } from "./flow.js";
 import { findOldestLock } from "./held.js";
 import { findRefusal } from "./refusal.js";
@@ -44,8 +43,7 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
   } finally {
     // A timeout ends only the command itself.
     const hasFailed = result?.status !== 0 || !!result.error;
-    const stopAt = result?.error ? 0 : readUptime() + findPatienceMs(owners);
-    instructions = owners.length > 0 ? { mark, stopAt: hasFailed ? stopAt : undefined } : undefined;
+    instructions = owners.length > 0 ? { mark, isStopped: !!result?.error, failedAt: hasFailed ? readUptime() : undefined } : undefined;
     const ended = watch.untilEnded();
     owners.forEach((jobs) => hasFailed && jobs.addProcesses(`the descendants of ${options.file}`, ended));
   }

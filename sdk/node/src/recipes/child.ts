@@ -24,11 +24,6 @@ export interface Start {
   thread?: number;
 }
 
-/** Returns the time that the descendants of a failed command get before SIGTERM. They can be cleaning up already. */
-export function findPatienceMs(owners: Jobs[]): number {
-  return Math.min(Number.MAX_SAFE_INTEGER, ...owners.map((jobs) => jobs.context.stopTimeoutMs));
-}
-
 /** A process or worker thread. If it is cut short, it keeps its locks until it has ended, and all the processes that it has started. */
 export class Child {
   readonly #owners = new Map<Jobs, Role>();
@@ -50,7 +45,7 @@ export class Child {
   #isKilled = false;
   /** Whether only the child itself has had a signal, and not its descendants. */
   #isSignalledAlone = false;
-  #stopAt: number | undefined;
+  #failedAt: number | undefined;
 
   /** @param number The count of earlier starts, or -1 if its start was not observed. */
   constructor(readonly handle: ChildProcess | Worker, readonly number: number, readonly start: Start = {}) {
@@ -172,7 +167,9 @@ export class Child {
   /** Observes a signal that the program sends. */
   kill<T>(signal: string | number, send: () => T): T {
     // If it has just died, as when a service manager stops the whole group, its descendants have their signal.
-    this.#isSignalledAlone ||= signal !== 0 && !this.hasExited && readStatus(this.#pid!) !== undefined;
+    // A pool also terminates its idle threads.
+    const isMeant = () => (this.#pid ? readStatus(this.#pid) !== undefined : this.#owners.values().some((role) => role === "declared"));
+    this.#isSignalledAlone ||= signal !== 0 && !this.hasExited && isMeant();
     const isEnded = !this.hasExited && this.isEndedBy(signal);
     void (isEnded && this.#findDescendants());
     const result = send();
@@ -209,10 +206,7 @@ export class Child {
       this.#descendants.push(...await findThreadCommands(readUptime() - Math.max(...owners.map((jobs) => jobs.ageMs))));
     }
 
-    if (this.#isCutShort) {
-      this.#stopAt = !this.#pid || this.#isSignalledAlone ? 0 : readUptime() + findPatienceMs(owners);
-    }
-
+    this.#failedAt = this.#isCutShort ? readUptime() : undefined;
     this.update();
     await this.#watch.untilEnded();
     this.#isGone = true;
@@ -230,7 +224,8 @@ export class Child {
     return {
       processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, hasWorkers, endsWithHolder,
       thread: this.hasExited ? undefined : this.start.thread, signalled: this.#isSignalled ? own : undefined,
-      stopAt: this.#stopAt, isKilled: this.#isKilled && this.hasExited,
+      failedAt: this.#failedAt, isStopped: this.#isSignalledAlone && this.#failedAt !== undefined,
+      isKilled: this.#isKilled && this.hasExited,
     };
   }
 }

@@ -14,6 +14,7 @@ const HEAD_START_MS = 50;
 export class Deadline {
   /** Whether the lock has had a command, which the guard may have ended. */
   wasWatched = false;
+  #waitsSince = Infinity;
   #watches: Set<Watch> | undefined;
 
   constructor(readonly position: Position) {}
@@ -34,6 +35,19 @@ export class Deadline {
     // After a removal, the next holder waits only for the delay.
     const headStartMs = Math.min(HEAD_START_MS, graceMs / 2);
     return { lostAt: lostAt + headStartMs, killAt: lostAt + Math.max(isRemoved ? 2 * headStartMs : graceMs, delayMs - graceMs) };
+  }
+
+  /** Returns the uptime for SIGTERM to what a command has left when it failed. That can be cleaning up, or the work can still need it. */
+  findStop(failedAt: number): number {
+    return Math.min(Number.MAX_SAFE_INTEGER, Math.max(failedAt, this.#waitsSince) + this.position.context.stopTimeoutMs);
+  }
+
+  /** Called when the holder's function has ended, or is signalled. */
+  beginWait(): void {
+    if (this.#waitsSince === Infinity) {
+      this.#waitsSince = this.#watches ? readUptime() : 0;
+      this.report();
+    }
   }
 
   /** A watched command would survive a crash for a moment, so the lease must then expire. */

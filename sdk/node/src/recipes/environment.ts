@@ -61,8 +61,8 @@ export class Environment {
   #instruct(): Instructions {
     // Cleaners of temporary folders delete old files.
     attempt(() => this.#flag && utimesSync(this.#flag, new Date(), new Date()));
-    const stopAt = this.#isStopped || this.#interruptions > 0 ? 0 : undefined;
-    return { mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, stopAt };
+    const isStopped = this.#isStopped || this.#interruptions > 0;
+    return { mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, isStopped };
   }
 }
 

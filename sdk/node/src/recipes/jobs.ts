@@ -31,6 +31,7 @@ export class Jobs {
   #isStopped = false;
   #isCancelled = false;
   #isLosing = false;
+  #hasFailed = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
   constructor(position: Position, readonly isStop: (error: unknown) => boolean) {
@@ -153,6 +154,7 @@ export class Jobs {
   /** Called before the lock's signal. If that cancels the work, a listener can stop a tracked child in any way, such as a message. */
   stop(isCancelled: boolean): void {
     [this.#isStopped, this.#isCancelled] = [true, isCancelled];
+    this.deadline.beginWait();
     void (isCancelled && this.#kept.forEach((child) => child.cutShort()));
   }
 
@@ -183,6 +185,7 @@ export class Jobs {
 
   /** Called when the holder's function has failed. Its commands keep the lock. A possible service does that only for a while. */
   abandon(): void {
+    this.#hasFailed = true;
     for (const child of [...this.#children].filter((one) => one.isRunningCommand && one.isWorkOf(this))) {
       const limitMs = child.mayBeService ? this.context.stopTimeoutMs : undefined;
       const isOver = () => !this.#children.has(child) || !child.isRunningCommand;
@@ -192,6 +195,7 @@ export class Jobs {
 
   /** Waits without a time limit, and warns after the stop timeout. */
   async untilEnded(): Promise<void> {
+    this.deadline.beginWait();
     const warn = () => this.context.warn(`the release of ${this.key} waits for ${this.#listNames()}`);
     const stopTimer = after(this.isEmpty ? Infinity : this.context.stopTimeoutMs, () => this.isEmpty || warn());
     const isWorkOver = () => [...this.#running].every(({ child }) => child?.isTerminatedThread);
@@ -221,6 +225,13 @@ export class Jobs {
     }
 
     this.#isClosed = true;
+
+    // Only work that succeeds can leave a process running.
+    if (this.#hasFailed || this.#isCancelled) {
+      this.deadline.watches.filter((one) => one.isAwaited).forEach((one) => this.addProcesses("what its commands have left", one.stop()));
+      await this.untilEnded();
+    }
+
     if (this.#environment) {
       const ended = this.#environment.untilEnded();
       this.addProcesses("the processes with its env", ended);

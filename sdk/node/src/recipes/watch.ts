@@ -3,7 +3,14 @@ import { cancelOrder, sendOrder } from "../guard/orders.js";
 import { readUptime } from "../guard/processes.js";
 import type { Deadline } from "./deadline.js";
 
-export type Instructions = Omit<Order, "id" | "since" | "lostAt" | "killAt" | "isAwaited"> & { isKilled?: boolean };
+export interface Instructions extends Omit<Order, "id" | "since" | "stopAt" | "lostAt" | "killAt" | "isAwaited"> {
+  /** Whether its processes get SIGTERM now. */
+  isStopped?: boolean;
+  /** Whether they get SIGKILL now. */
+  isKilled?: boolean;
+  /** The uptime at which their command has failed. */
+  failedAt?: number;
+}
 
 let count = 0;
 
@@ -12,6 +19,7 @@ export class Watch {
   readonly since = readUptime();
   readonly #id = ++count;
   #deadlines: Deadline[] = [];
+  #isStopped = false;
   #ended: PromiseWithResolvers<string[]> | undefined;
 
   /** @param instruct Returns nothing while the processes may outlive the locks. */
@@ -44,12 +52,24 @@ export class Watch {
     this.#deadlines.forEach((deadline) => (deadline.wasWatched ||= !instructions.endsWithHolder));
     const times = this.#deadlines.map((deadline) => deadline.read());
     const [lostAt, killAt] = [Math.min(...times.map((time) => time.lostAt)), Math.min(...times.map((time) => time.killAt))];
-    const { isKilled, ...rest } = instructions;
+    const { isStopped, isKilled, failedAt, ...rest } = instructions;
+    const { context, ticket } = this.#deadlines[0]!.position;
+    const isUntold = !isStopped && (this.#isStopped || failedAt !== undefined);
+    const stopAt = isStopped || this.#isStopped ? 0 : failedAt && Math.min(...this.#deadlines.map((one) => one.findStop(failedAt)));
     sendOrder({
-      order: { ...rest, id: this.#id, since: this.since, lostAt, killAt: isKilled ? 0 : killAt, isAwaited: this.isAwaited },
-      onEnd: ({ ended }) => this.#ended?.resolve(ended),
-      warn: this.#deadlines[0]!.position.context.warn,
+      order: { ...rest, id: this.#id, since: this.since, stopAt, lostAt, killAt: isKilled ? 0 : killAt, isAwaited: this.isAwaited },
+      onEnd: ({ ended }) => {
+        this.#ended?.resolve(ended);
+        void (isUntold && ended.length > 0 && context.warn(`${ticket.key} has ended ${ended.join(", ")}, which failed work had left`));
+      },
+      warn: context.warn,
     });
+  }
+
+  /** Ends the processes. */
+  stop(): Promise<unknown> {
+    this.#isStopped = true;
+    return this.untilEnded();
   }
 
   /** Waits until no process is left, and ends the watch. Returns the names of some that the guard has ended. */

@@ -288,6 +288,24 @@ await runCase({
     ok(connection.readableEnded);
   },
 
+  /** A step leaves a process in the background. It ends with work that fails or is cancelled, and not before. */
+  async background() {
+    const fail = () => Promise.reject(new Error("next step"));
+    for (const [start, code, end] of [[exec, 0, fail], [execSync, 0, fail], [exec, 0, (stop) => stop.abort()], [exec, 24, () => {}]]) {
+      const stop = new AbortController();
+      let connection, wasSpared;
+      await client.withLock(name, async () => {
+        start(`(${script()}) > /dev/null 2>&1 & exit ${code}`);
+        connection = await connected();
+        await other.tryLock(name, { waitMs: 500 });
+        wasSpared = !connection.readableEnded;
+        await end(stop);
+      }, stop).catch(() => {});
+      ok(wasSpared && connection.readableEnded, `${start.name}, ${code}, ${end}`);
+      ok(warnings.splice(0).some((warning) => warning.endsWith("which failed work had left")));
+    }
+  },
+
   /** The shell of `execSync` is killed, and leaves its command behind. */
   async synchronous() {
     const command = `trap "" TERM; (${script()}) & kill -KILL $$`;

@@ -24,7 +24,8 @@ await runCase({
       ["thread().postMessage({ command, env: lock.env })", block], ["thread().postMessage({ command })", `${search}.then(process.exit)`],
       ['spawn(`(${command}) & exit 0`, { shell: true, stdio: "ignore" })', `${search}.then(process.exit)`],
       ['execSync(`(${command}) & exit 0`, { stdio: "ignore" })', `${search}.then(process.exit)`],
-      [`outside(() => ${spawned})`, "process.exit()"], ["fork().send({ command })", block],
+      [`process.execPath = "/deleted"; ${spawned}`, block], [`outside(() => ${spawned})`, "process.exit()"],
+      ["fork().send({ command })", block],
       ["fork().send({ command, env: lock.env })", 'process.kill(process.pid, "SIGKILL")'],
     ].entries()) {
       const holder = startHolder(`${name}-${index}`, script('trap "" TERM;'), start, end, { ttlMs: 10_000 });
@@ -209,7 +210,7 @@ await runCase({
 
   /** Without a process for the guard, commands still end at a loss and at an exit. */
   async inside() {
-    for (const [index, cause] of ["process.pkg = {}", 'process.execPath = "/bin/false"', 'process.execPath = "/missing"'].entries()) {
+    for (const [index, cause] of ["process.pkg = {}", 'process.execPath = "/bin/false"', 'process.execPath = "/"'].entries()) {
       const start = `${cause}; spawn(command, { shell: true, stdio: "ignore" })`;
       const holder = startHolder(`${name}-${index}`, script(), start, index === 0 ? "process.exit()" : "remove(lock)", { ttlMs: 600_000 });
       await Promise.all([once(await connected(), "close"), holder.stdin.write("end")]);

@@ -1,5 +1,6 @@
 // The commands that worker threads and forks start for a lock in Node.
 import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { assertHeldUntil, client, connected, name, other, remove, runCase, script, server, stopped, using, warnings } from "./cases.mjs";
