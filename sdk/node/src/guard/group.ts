@@ -63,6 +63,7 @@ export class Group {
     const members = new Set([...named, ...table.all.filter(isMember)]);
     members.forEach((entry) => table.findChildren(entry).forEach((child) => members.add(child)));
     this.members = new Set(members.values().filter(isRunning));
+    members.difference(this.members).forEach((entry) => table.forget(entry));
     const isAttached = (entry: Entry) => this.members.has(table.findParent(entry)!) && time - entry.startedAt > DAEMON_MS;
     this.#attached = new Map(this.members.values().filter((entry) => !isNear(entry) && (isAttached(entry) || this.#attached.has(entry)))
       .map((entry) => [entry, isAttached(entry) ? time + VERDICT_MS : this.#attached.get(entry)!]));

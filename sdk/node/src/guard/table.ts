@@ -55,6 +55,11 @@ export class Table {
     }
   }
 
+  /** Called for a process that has ended. As a zombie, it can keep its id for ever. */
+  forget(entry: Entry): void {
+    this.#entries.delete(entry.pid);
+  }
+
   find({ pid, startedAt }: Process): Entry | undefined {
     const entry = this.#entries.get(pid);
     return entry?.startedAt === startedAt ? entry : undefined;

@@ -1,10 +1,10 @@
 // The guard of Node, which ends the commands of a lock that is lost, or whose holder has ended.
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
-import { exec, execSync } from "node:child_process";
+import { exec, execSync, spawn } from "node:child_process";
 import { on, once, setMaxListeners } from "node:events";
 import fs, { mkdtempSync, rmSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
-import { tmpdir } from "node:os";
+import { createRequire, syncBuiltinESMExports } from "node:module";
+import os, { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { Client, LockLostError } from "coordination-client";
 import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped } from "./cases.mjs";
@@ -247,5 +247,29 @@ await runCase({
     await client.withLock(name, ({ env }) => (worker.postMessage({ command: script(), env }), connected()));
     equal(signalled[0], "sh");
     await worker.terminate();
+  },
+
+  /** An old process dies during a search, and nothing reaps it. */
+  async zombie() {
+    const load = (file) => createRequire(import.meta.url)(`./node_modules/coordination-client/dist/guard/${file}.js`);
+    const [{ Group }, { Table }, { readStatus }] = ["group", "table", "processes"].map(load);
+    const { pid } = spawn("sleep", ["600"], { env: { ...process.env, COORDINATION_MARK_old: "1" } });
+    const table = new Table(process.pid);
+    const group = new Group({ id: 1, mark: "COORDINATION_MARK_old", since: 0, lostAt: Infinity, killAt: Infinity, isAwaited: true });
+    while (!table.all.some((entry) => entry.pid === pid && entry.marks.size > 0)) {
+      table.refresh(group.members);
+    }
+
+    // Node reaps it only after this function.
+    const { uptime } = os;
+    os.uptime = () => 1e9;
+    for (process.kill(pid); readStatus(pid););
+    for (let search = 0; search < 3; search++) {
+      group.search(table, 0, false);
+      table.refresh(group.members);
+    }
+
+    os.uptime = uptime;
+    ok(group.isOver);
   },
 });
