@@ -20,6 +20,8 @@ export interface Start {
   signals?: AbortSignal[];
   mark?: string;
   isDetached?: boolean;
+  /** Whether it does one job, even if it has a channel for messages. */
+  isScript?: boolean;
   /** The id that Linux has given to a worker thread. */
   thread?: number;
 }
@@ -49,7 +51,7 @@ export class Child {
 
   /** @param number The count of earlier starts, or -1 if its start was not observed. */
   constructor(readonly handle: ChildProcess | Worker, readonly number: number, readonly start: Start = {}) {
-    this.#isFork = handle instanceof ChildProcess && handle.connected;
+    this.#isFork = handle instanceof ChildProcess && handle.connected && !start.isScript;
     this.#isWorker = !(handle instanceof ChildProcess) || (this.#isFork && number < 0);
     if (handle instanceof ChildProcess && this.#isFork) {
       handle.send = new Proxy(handle.send, { apply: (send, self, values) => ((this.#isWorker = true), Reflect.apply(send, self, values)) });
@@ -77,7 +79,11 @@ export class Child {
 
   /** Whether it is a process that the program waits for, or for whose output. */
   get isRunningCommand(): boolean {
-    return !this.#isWorker && this.#isReferenced && (!this.hasExited || this.#hasOutput);
+    return this.#pid !== undefined && this.#isReferenced && (!this.hasExited || this.#hasOutput);
+  }
+
+  get isWorker(): boolean {
+    return this.#isWorker;
   }
 
   get isTerminatedThread(): boolean {
@@ -104,18 +110,21 @@ export class Child {
     this.update();
   }
 
-  /** Called when a lock is lost. Returns whether it ends only because it has started in that lock's flow. */
-  lose(jobs: Jobs): boolean {
+  /** Called when a lock is lost. Returns a warning if it has only started in that lock's flow. */
+  lose(jobs: Jobs): string | undefined {
     const isInferred = this.#owners.get(jobs) === "work";
-
-    // After a removal, the other locks are still held, and a pool's worker also serves them.
-    if (isInferred && this.#isWorker && jobs.deadline.position.isRemoved) {
-      jobs.disown(this);
+    if (!this.isWorkOf(jobs) || this.hasExited) {
+      return undefined;
     }
 
-    const isEnded = this.isWorkOf(jobs) && !this.hasExited;
-    void (isEnded && this.cutShort());
-    return isEnded && isInferred;
+    // After a removal, other locks are still held, and a pool's worker can also serve them.
+    if (isInferred && this.#isWorker && jobs.deadline.position.isRemoved && findOldestLock()) {
+      jobs.disown(this);
+      return `${this.name} continues without ${jobs.key}, because it can be the worker of a pool; if it is a job, pass it to track`;
+    }
+
+    this.cutShort();
+    return isInferred ? `${this.name} is ended, because it has started under ${jobs.key}, which is lost` : undefined;
   }
 
   removeOwner(jobs: Jobs): void {

@@ -8,7 +8,7 @@ import { createMark } from "../guard/marks.js";
 import { findThreads } from "../guard/processes.js";
 import { findSources } from "../signals.js";
 import { observeBlockingCommands } from "./blocking-commands.js";
-import { Child } from "./child.js";
+import { Child, type Start } from "./child.js";
 import { findFlow } from "./flow.js";
 import { findOldestLock, held } from "./held.js";
 import type { Jobs } from "./jobs.js";
@@ -17,7 +17,15 @@ import { recordMainProcesses } from "./thread-commands.js";
 
 /** Node's `spawn`, and all functions that use it, call this method with their options. */
 interface Spawner {
-  spawn(this: ChildProcess, options: { file?: string; envPairs?: string[]; detached?: boolean; stdio?: unknown }): unknown;
+  spawn(this: ChildProcess, options: SpawnOptions): unknown;
+}
+
+interface SpawnOptions {
+  file?: string;
+  envPairs?: string[];
+  detached?: boolean;
+  stdio?: unknown;
+  killDescendants?: boolean;
 }
 
 const known = new WeakMap<ChildProcess | Worker, Child>();
@@ -82,7 +90,7 @@ function wrapMethods(): void {
     const mayWork = held.size > 0 || (Array.isArray(options?.stdio) && options.stdio.includes("ipc"));
     const mark = mayWork && options?.envPairs && process.platform === "linux" ? createMark() : undefined;
     const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
-    const child = follow(new Child(this, starts++, { signals, mark, isDetached: options.detached }));
+    const child = follow(new Child(this, starts++, { signals, mark, ...describe(options) }));
     if (!child.hasExited) {
       declared.forEach((jobs) => jobs.own(child));
       findFlow().forEach((lock) => lock.jobs.own(child, false));
@@ -105,6 +113,11 @@ function wrapMethods(): void {
     const child = follow(new Child((message as { worker: Worker }).worker, starts++, { thread: findThreads(process.pid).at(-1) }));
     findFlow().forEach((lock) => lock.jobs.own(child, false));
   });
+}
+
+/** execa opens a channel and detaches for its own purposes. Its processes are no workers of a pool. */
+function describe(options: SpawnOptions): Start {
+  return { isDetached: options.detached && !options.killDescendants, isScript: "forceKillAfterDelay" in options };
 }
 
 function reportKill<T>(handle: ChildProcess | Worker, send: () => T, signal: string | number = "SIGTERM"): T {

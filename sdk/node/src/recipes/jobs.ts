@@ -167,10 +167,7 @@ export class Jobs {
   lose(): void {
     this.#isLosing = true;
     removeLock(this);
-    for (const { name } of [...this.#children].filter((child) => child.lose(this))) {
-      this.#warn(`${name} is ended, because it has started under ${this.key}, which is lost`);
-    }
-
+    [...this.#children].flatMap((child) => child.lose(this) ?? []).forEach((warning) => this.#warn(warning));
     for (const watch of this.deadline.watches.filter((one) => one.isAwaited)) {
       this.addProcesses("the descendants of its commands", watch.untilEnded());
     }
@@ -247,7 +244,7 @@ export class Jobs {
 
     removeLock(this);
     for (const child of this.#children) {
-      if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this)) {
+      if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this) && (this.#hasFailed || !child.isWorker)) {
         this.#warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`);
       }
 

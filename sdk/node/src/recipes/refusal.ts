@@ -8,6 +8,8 @@ import type { Jobs } from "./jobs.js";
 
 const MISSING_FILE = "/coordination-client/refused";
 
+const warned = new WeakSet<Jobs>();
+
 /**
  * Returns why a command must not start. A process that has a lock's `env` itself can still clean up.
  * @param declared The locks whose signals it has.
@@ -20,7 +22,18 @@ export function findRefusal(variables: string[] | undefined, declared: Jobs[] = 
   // A former leader must often undo something, such as its address.
   const locks = findWork().map((lock) => lock.jobs).filter((jobs) => jobs.key.startsWith("locks/"));
   const lost = [...declared, ...locks].find((jobs) => jobs.isLost);
-  return lost && `the command has not started, because ${lost.key} is lost; clean up in onLost, or after the release`;
+  if (!lost) {
+    return undefined;
+  }
+
+  // The caller of `withLock` sees only the loss.
+  const refusal = `the command has not started, because ${lost.key} is lost; clean up in onLost, or after the release`;
+  if (!warned.has(lost)) {
+    warned.add(lost);
+    queueMicrotask(() => lost.context.warn(refusal));
+  }
+
+  return refusal;
 }
 
 /** Lets a start fail as if its program were missing, because code with callbacks expects no exception. */

@@ -330,8 +330,9 @@ await runCase({
     await assertHeldUntil(call, () => connection.end());
 
     // A command that nothing has stopped finishes, also if only its output is still open. A detached one continues.
-    for (const command of [script(), `(${script()}) & exit 0`]) {
-      const [failed, [left]] = [fail(client, () => exec(command), () => {}).catch(() => {}), await once(server, "failed")];
+    const likeExeca = () => spawn(script(), { shell: true, detached: true, killDescendants: true });
+    for (const start of [() => exec(script()), () => exec(`(${script()}) & exit 0`), likeExeca]) {
+      const [failed, [left]] = [fail(client, start, () => {}).catch(() => {}), await once(server, "failed")];
       equal(await other.tryLock(name, { waitMs: 500 }), null);
       await assertHeldUntil(failed, () => left.end());
     }

@@ -213,16 +213,19 @@ await runCase({
     }
   },
 
-  /** A pool forks its worker inside a lock, which is removed. The worker also serves others. */
+  /** A fork gets its task inside a lock, which is removed. It stays only if it can serve another lock, and is no script of execa. */
   async lazy() {
-    const lock = await client.lock(name);
-    const worker = startFork();
-    worker.postMessage({ command: script() });
-    const connection = await connected();
-    await Promise.all([stopped(lock), remove(lock)]);
-    await lock.release();
-    ok(!connection.readableEnded);
-    await once(connection.end(), "close");
-    await worker.terminate();
+    for (const [hasNeighbour, options] of [[true, {}], [false, {}], [true, { forceKillAfterDelay: 5000 }]]) {
+      const neighbour = hasNeighbour && (await client.campaign(`${name}-2`, "me"));
+      const lock = await client.lock(name);
+      const worker = startFork(options);
+      worker.postMessage({ command: script() });
+      const connection = await connected();
+      await Promise.all([stopped(lock), remove(lock)]);
+      await lock.release();
+      equal(connection.readableEnded, !hasNeighbour || "forceKillAfterDelay" in options);
+      connection.end();
+      await Promise.all([worker.terminate(), neighbour && neighbour.release()]);
+    }
   },
 });

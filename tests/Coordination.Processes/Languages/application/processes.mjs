@@ -23,8 +23,8 @@ export const WORKER = `
     child.on("exit", (code, signal) => task.isReported && port.postMessage(signal));
   });`;
 export const startThread = () => new Worker(WORKER, { eval: true });
-export function startFork() {
-  const fork = spawn(process.execPath, ["-e", WORKER], { stdio: [0, 1, 2, "ipc"] });
+export function startFork(options) {
+  const fork = spawn(process.execPath, ["-e", WORKER], { ...options, stdio: [0, 1, 2, "ipc"] });
   const exited = once(fork, "exit");
   return { postMessage: (task) => fork.send(task), terminate: () => (fork.kill(), exited) };
 }
