@@ -47,7 +47,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("pool"), InlineData("forks"), InlineData("thread"), InlineData("environment"), InlineData("blocked")]
     [InlineData("queued"), InlineData("steps"), InlineData("late"), InlineData("opaque")]
-    [InlineData("orphaned"), InlineData("lazy")]
+    [InlineData("orphaned"), InlineData("lazy"), InlineData("recorded"), InlineData("pipeline")]
     public async Task A_case_with_a_pool_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "pools.mjs", name, Endpoints)).Errors);
 

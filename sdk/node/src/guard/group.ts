@@ -1,5 +1,6 @@
 import type { Order } from "./order.js";
 import { findStartedBy, isRunning, TICK_MS } from "./processes.js";
+import { readRecords, UNKNOWN } from "./records.js";
 import type { Entry, Table } from "./table.js";
 
 /** A daemon leaves its parent within this time, or in a command that continues or succeeds. */
@@ -14,6 +15,10 @@ export class Group {
   readonly ended = new Set<string>();
   /** The searches in a row that have found nothing. */
   #misses = 0;
+  /** Whether its workers have recorded all their commands. Without a record, that is unknown. */
+  #isRecorded: boolean | undefined;
+  /** The sessions of the detached commands of workers. */
+  readonly #sessions = new Set<number>();
   /** Members in other sessions that had a parent in the group, with the time until which they stay. */
   #attached = new Map<Entry, number>();
   #wasDue = false;
@@ -36,6 +41,15 @@ export class Group {
     return endsWithHolder ? Infinity : Math.min(stopAt ?? Infinity, lostAt, killAt);
   }
 
+  /** Gives its mark to the commands that workers have recorded. This precedes the searches of all groups. */
+  markRecorded(table: Table): void {
+    const { flag, records = [], mark } = this.order;
+    for (const record of [...readRecords(flag), ...records]) {
+      this.#isRecorded = (this.#isRecorded ?? true) && record.pid !== UNKNOWN.pid;
+      table.find(record)?.marks.add(mark!);
+    }
+  }
+
   search(table: Table, time: number, isHolderDead: boolean): void {
     const { order } = this;
     const [isLost, isDue] = [isHolderDead || time >= order.lostAt, isHolderDead || time >= this.dueAt];
@@ -43,7 +57,8 @@ export class Group {
     named.forEach((entry) => (entry.isNamed = true));
 
     // A daemon leaves its parent and its session, and thus its command. A tool whose wrapper has died is no daemon.
-    const isNear = ({ session }: Entry) => order.isEnvironment || session === table.session || session === order.pid;
+    const isNear = ({ session, isFromWorker }: Entry) => session === table.session || session === order.pid
+      || (order.isEnvironment && (!order.sparesDaemons || isFromWorker || this.#sessions.has(session)));
     const isLeftBehind = (entry: Entry) =>
       this.#attached.has(entry) && (isDue || order.stopAt !== undefined || time < this.#attached.get(entry)!);
     const fromThread = order.thread ? findStartedBy(table.holder, order.thread) : [];
@@ -51,19 +66,21 @@ export class Group {
 
     // It may have the mark. Stopping a stranger is the smaller harm after a loss, and none after the death of its worker.
     const isSuspect = (entry: Entry) =>
-      entry.isFromWorker && entry.opaqueReads >= 2 && isNewAndUnmarked(entry) && (isLost || (isDue && table.hasLostWorker(entry)));
+      entry.isFromWorker && entry.opaqueReads >= 2 && isNewAndUnmarked(entry)
+      && (isLost || (order.stopAt !== undefined && table.hasLostWorker(entry)));
     const isMember = (entry: Entry) =>
       (this.members.has(entry) && (this.#wasDue || isNear(entry) || isLeftBehind(entry)))
       || (entry.marks.has(order.mark!) && isNear(entry))
       || entry.session === order.pid
       || (fromThread.includes(entry.pid) && isNewAndUnmarked(entry))
       || (order.hasWorkers && isHolderDead && entry.session === table.session && (entry.isFork || entry.isFromWorker))
-      || (order.isEnvironment && isSuspect(entry));
+      || (order.isEnvironment && !this.#isRecorded && isSuspect(entry));
 
     const members = new Set([...named, ...table.all.filter(isMember)]);
     members.forEach((entry) => table.findChildren(entry).forEach((child) => members.add(child)));
     this.members = new Set(members.values().filter(isRunning));
     members.difference(this.members).forEach((entry) => table.forget(entry));
+    this.members.forEach(({ pid, session, isFromWorker }) => isFromWorker && pid === session && this.#sessions.add(session));
     const isAttached = (entry: Entry) => this.members.has(table.findParent(entry)!) && time - entry.startedAt > DAEMON_MS;
     this.#attached = new Map(this.members.values().filter((entry) => !isNear(entry) && (isAttached(entry) || this.#attached.has(entry)))
       .map((entry) => [entry, isAttached(entry) ? time + VERDICT_MS : this.#attached.get(entry)!]));

@@ -80,6 +80,7 @@ export class Guard {
   #search(): number {
     const time = readUptime();
     this.#table.refresh(this.#findMembers());
+    this.#groups.forEach((group) => group.markRecorded(this.#table));
     for (const group of this.#groups.values()) {
       group.search(this.#table, time, this.#onDone !== undefined);
       const signalled = group.order.signalled && this.#table.find(group.order.signalled);

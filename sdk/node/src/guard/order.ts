@@ -9,6 +9,10 @@ export interface Selection {
   mark?: string;
   /** Whether it is a lock's `env`, whose mark also counts in other sessions. */
   isEnvironment?: boolean;
+  /** Whether its daemons stay, although it is an `env`. */
+  sparesDaemons?: boolean;
+  /** The last records of a flag that the holder has deleted. */
+  records?: Process[];
   /** A thread of the holder, whose commands belong to it unless they have another mark. */
   thread?: number;
   /** Whether worker threads or forks work for it. Then all their commands, and the forks, end with the holder. */
@@ -22,7 +26,7 @@ export interface Order extends Selection {
   since: number;
   /** A process to which the holder has sent a signal. */
   signalled?: Process;
-  /** A file that exists only until the loss. */
+  /** A file that exists only until the loss. Workers record their commands in it. */
   flag?: string;
   /** The holder wants SIGTERM at this time. */
   stopAt?: number;

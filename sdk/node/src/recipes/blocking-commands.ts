@@ -2,6 +2,7 @@
 import { LockLostError } from "../errors.js";
 import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
+import { recordCommand } from "./environment.js";
 import { findFlow } from "./flow.js";
 import { findOldestLock } from "./held.js";
 import { findRefusal } from "./refusal.js";
@@ -27,6 +28,7 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
     throw new LockLostError(refusal);
   }
 
+  recordCommand(options.envPairs);
   const owners = [...new Set(findFlow().map((lock) => lock.jobs))].filter((jobs) => jobs.acceptsWork);
   const oldest = findOldestLock();
   if (!oldest) {
@@ -43,7 +45,7 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
   } finally {
     // A timeout ends only the command itself.
     const hasFailed = result?.status !== 0 || !!result.error;
-    instructions = owners.length > 0 ? { mark, isStopped: !!result?.error, failedAt: hasFailed ? readUptime() : undefined } : undefined;
+    instructions = owners.length > 0 ? { mark, isStopped: !!result?.error, leftAt: hasFailed ? readUptime() : undefined } : undefined;
     const ended = watch.untilEnded();
     owners.forEach((jobs) => hasFailed && jobs.addProcesses(`the descendants of ${options.file}`, ended));
   }

@@ -47,7 +47,7 @@ export class Child {
   #isKilled = false;
   /** Whether only the child itself has had a signal, and not its descendants. */
   #isSignalledAlone = false;
-  #failedAt: number | undefined;
+  #leftAt: number | undefined;
 
   /** @param number The count of earlier starts, or -1 if its start was not observed. */
   constructor(readonly handle: ChildProcess | Worker, readonly number: number, readonly start: Start = {}) {
@@ -215,7 +215,7 @@ export class Child {
       this.#descendants.push(...await findThreadCommands(readUptime() - Math.max(...owners.map((jobs) => jobs.ageMs))));
     }
 
-    this.#failedAt = this.#isCutShort ? readUptime() : undefined;
+    this.#leftAt = this.#isCutShort ? readUptime() : undefined;
     this.update();
     await this.#watch.untilEnded();
     this.#isGone = true;
@@ -233,7 +233,7 @@ export class Child {
     return {
       processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, hasWorkers, endsWithHolder,
       thread: this.hasExited ? undefined : this.start.thread, signalled: this.#isSignalled ? own : undefined,
-      failedAt: this.#failedAt, isStopped: this.#isSignalledAlone && this.#failedAt !== undefined,
+      leftAt: this.#leftAt, isStopped: this.#isSignalledAlone && this.#leftAt !== undefined,
       isKilled: this.#isKilled && this.hasExited,
     };
   }

@@ -9,6 +9,7 @@ import { findThreads } from "../guard/processes.js";
 import { findSources } from "../signals.js";
 import { observeBlockingCommands } from "./blocking-commands.js";
 import { Child, type Start } from "./child.js";
+import { recordCommand } from "./environment.js";
 import { findFlow } from "./flow.js";
 import { findOldestLock, held } from "./held.js";
 import type { Jobs } from "./jobs.js";
@@ -90,6 +91,7 @@ function wrapMethods(): void {
     const mayWork = held.size > 0 || (Array.isArray(options?.stdio) && options.stdio.includes("ipc"));
     const mark = mayWork && options?.envPairs && process.platform === "linux" ? createMark() : undefined;
     const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
+    void (this.pid && recordCommand(options.envPairs, this.pid));
     const child = follow(new Child(this, starts++, { signals, mark, ...describe(options) }));
     if (!child.hasExited) {
       declared.forEach((jobs) => jobs.own(child));

@@ -37,9 +37,9 @@ export class Deadline {
     return { lostAt: lostAt + headStartMs, killAt: lostAt + Math.max(isRemoved ? 2 * headStartMs : graceMs, delayMs - graceMs) };
   }
 
-  /** Returns the uptime for SIGTERM to what a command has left when it failed. That can be cleaning up, or the work can still need it. */
-  findStop(failedAt: number): number {
-    return Math.min(Number.MAX_SAFE_INTEGER, Math.max(failedAt, this.#waitsSince) + this.position.context.stopTimeoutMs);
+  /** Returns the uptime for SIGTERM to what a failed command or a task has left. That can be cleaning up, or the work can still need it. */
+  findStop(leftAt: number): number {
+    return Math.min(Number.MAX_SAFE_INTEGER, Math.max(leftAt, this.#waitsSince) + this.position.context.stopTimeoutMs);
   }
 
   /** Called when the holder's function has ended, or is signalled. */

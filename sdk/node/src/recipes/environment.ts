@@ -4,8 +4,9 @@ import { existsSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { isAbsolute, resolve } from "node:path";
 import { isMainThread } from "node:worker_threads";
-import { createMark, isMark } from "../guard/marks.js";
-import { attempt } from "../guard/processes.js";
+import { createMark, findNewMarks, isMark } from "../guard/marks.js";
+import { attempt, type Process, readStatus, readUptime } from "../guard/processes.js";
+import { readRecords, UNKNOWN, writeRecord } from "../guard/records.js";
 import type { Deadline } from "./deadline.js";
 import { type Instructions, Watch } from "./watch.js";
 
@@ -16,13 +17,27 @@ export function isLockLost(env: Variables): boolean {
   return Object.entries(env).some(([name, flag]) => isMark(name) && isLowered(flag));
 }
 
+/** Called when a worker starts a command. The id of a blocking one is unknown. */
+export function recordCommand(variables: string[] | undefined, pid?: number): void {
+  const isWorker = !isMainThread || process.connected;
+  for (const flag of isWorker ? findNewMarks(variables).values().filter(isAbsolute) : []) {
+    const command = pid ? readStatus(pid) : UNKNOWN;
+    void (command && writeRecord(flag, command));
+  }
+}
+
+/** How the work has ended. That is unknown at a plain release, and at the end of `await using`. */
+export type End = "succeeded" | "unknown" | "cut short";
+
 /** A process that has these variables belongs to the lock, whatever has started it. */
 export class Environment {
   readonly #mark = createMark();
   /** The dot hides it from `rm *`. */
   readonly #flag = [tmpdir(), "/dev/shm"].map((folder) => resolve(folder, `.${this.#mark}`)).find(tryCreate);
   readonly #watch = new Watch(() => this.#instruct());
-  #isStopped = false;
+  #end: End | undefined;
+  #stoppedAt: number | undefined;
+  #records: Process[] = [];
   #interruptions = 0;
 
   constructor(deadline: Deadline) {
@@ -36,9 +51,10 @@ export class Environment {
     return { ...process.env, [this.#mark]: this.#flag ?? "1" };
   }
 
-  stop(): void {
-    if (!this.#isStopped) {
-      this.#isStopped = true;
+  /** Unless the work is cut short, its processes get some time. The end of a pipeline can still be writing. */
+  stop(end: End): void {
+    if (this.#stoppedAt === undefined) {
+      [this.#stoppedAt, this.#end, this.#records] = [readUptime(), end, readRecords(this.#flag)];
       attempt(() => this.#flag && rmSync(this.#flag));
       this.#watch.send();
     }
@@ -61,8 +77,11 @@ export class Environment {
   #instruct(): Instructions {
     // Cleaners of temporary folders delete old files.
     attempt(() => this.#flag && utimesSync(this.#flag, new Date(), new Date()));
-    const isStopped = this.#isStopped || this.#interruptions > 0;
-    return { mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, isStopped };
+    return {
+      mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, records: this.#records,
+      isStopped: this.#end === "cut short" || this.#interruptions > 0,
+      sparesDaemons: this.#end === "succeeded", leftAt: this.#stoppedAt,
+    };
   }
 }
 

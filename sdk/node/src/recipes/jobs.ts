@@ -4,11 +4,11 @@ import { Worker } from "node:worker_threads";
 import type { Context } from "../context.js";
 import { CoordinationError, ignore, LockLostError } from "../errors.js";
 import { Condition } from "../signals.js";
-import { after, now } from "../time.js";
+import { after, now, within } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
 import { Deadline } from "./deadline.js";
-import { Environment } from "./environment.js";
+import { type End, Environment } from "./environment.js";
 import { Outcome } from "./outcome.js";
 import type { Position } from "./position.js";
 
@@ -19,6 +19,8 @@ export class Jobs {
   readonly context: Context;
   readonly key: string;
   readonly deadline: Deadline;
+  /** Whether the holder's function has returned, and its jobs have ended. */
+  hasSucceeded = false;
   readonly #since = now();
   readonly #running = new Set<{ name: string; child: Child | undefined }>();
   readonly #changed = new Condition();
@@ -28,7 +30,7 @@ export class Jobs {
   readonly #kept = new Set<Child>();
   #environment: Environment | undefined;
   #isClosed = false;
-  #isStopped = false;
+  #end: End | undefined;
   #isCancelled = false;
   #isLosing = false;
   #hasFailed = false;
@@ -153,7 +155,8 @@ export class Jobs {
 
   /** Called before the lock's signal. If that cancels the work, a listener can stop a tracked child in any way, such as a message. */
   stop(isCancelled: boolean): void {
-    [this.#isStopped, this.#isCancelled] = [true, isCancelled];
+    this.#isCancelled = isCancelled;
+    this.#end = isCancelled || this.#hasFailed || !this.isEmpty ? "cut short" : this.hasSucceeded ? "succeeded" : "unknown";
     this.deadline.beginWait();
     void (isCancelled && this.#kept.forEach((child) => child.cutShort()));
   }
@@ -177,7 +180,7 @@ export class Jobs {
 
   /** Ends the processes with the lock's `env` if the work must stop, also those that start later. */
   stopCommands(): void {
-    void (this.#isStopped && this.#environment?.stop());
+    void (this.#end && this.#environment?.stop(this.#end));
   }
 
   /** Called when the holder's function has failed. Its commands keep the lock. A possible service does that only for a while. */
@@ -222,26 +225,7 @@ export class Jobs {
     }
 
     this.#isClosed = true;
-
-    // Only work that succeeds can leave a process running.
-    if (this.#hasFailed || this.#isCancelled) {
-      this.deadline.watches.filter((one) => one.isAwaited).forEach((one) => this.addProcesses("what its commands have left", one.stop()));
-      await this.untilEnded();
-    }
-
-    if (this.#environment) {
-      const ended = this.#environment.untilEnded();
-      this.addProcesses("the processes with its env", ended);
-      await this.untilEnded();
-      this.#environment = undefined;
-      const names = (await ended).join(", ");
-      if (names && this.#isLosing) {
-        this.#warn(`the loss of ${this.key} has ended ${names}, which had its env, or hid their own`);
-      } else if (names && !this.#isCancelled) {
-        this.#warn(`the release of ${this.key} has ended ${names}, which had its env`);
-      }
-    }
-
+    await (this.deadline.watches.length > 0 ? this.#settleProcesses() : undefined);
     removeLock(this);
     for (const child of this.#children) {
       if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this) && (this.#hasFailed || !child.isWorker)) {
@@ -257,6 +241,25 @@ export class Jobs {
   /** Keeps the lock, and this process, until some processes have ended. */
   addProcesses(name: string, ended: Promise<unknown>): void {
     this.#add(name, this.context.retaining(ended));
+  }
+
+  /** Only work that succeeds can leave a process running. It can also be the end of a pipeline, so the release waits for a while. */
+  async #settleProcesses(): Promise<void> {
+    const left = this.deadline.watches.filter((one) => one.isAwaited);
+    const environment = this.#environment?.untilEnded();
+    if (this.#hasFailed || this.#isCancelled) {
+      left.forEach((one) => this.addProcesses("what its commands have left", one.stop()));
+    } else if (left.length > 0) {
+      const warning = `a process that a command has left in the background continues without ${this.key}`;
+      const wait = within(this.context.stopTimeoutMs, Promise.all(left.map((one) => one.untilEnded())));
+      this.addProcesses("what its commands have left", wait.then((hasEnded) => hasEnded || this.#warn(warning)));
+    }
+
+    void (environment && this.addProcesses("the processes with its env", environment));
+    await this.untilEnded();
+    this.#environment = undefined;
+    const names = (await environment)?.join(", ");
+    void (names && this.#isLosing && this.#warn(`the loss of ${this.key} has ended ${names}, which had its env, or hid their own`));
   }
 
   #add(name: string, ended: Promise<unknown>, child?: Child): void {

@@ -86,7 +86,7 @@ export class Lock implements AsyncDisposable {
 
   /**
    * A copy of `process.env` for the commands that a worker thread or a `fork` starts for this lock. Send it with the task.
-   * On Linux, its processes get SIGTERM as soon as the signal has aborted. The release waits for their end. See also `isLockLost`.
+   * On Linux, its processes get SIGTERM when the work fails or is cancelled. The release waits for their end. See also `isLockLost`.
    */
   get env(): Record<string, string | undefined> {
     return this.jobs.createVariables();

@@ -8,8 +8,8 @@ export interface Instructions extends Omit<Order, "id" | "since" | "stopAt" | "l
   isStopped?: boolean;
   /** Whether they get SIGKILL now. */
   isKilled?: boolean;
-  /** The uptime at which their command has failed. */
-  failedAt?: number;
+  /** The uptime at which their command has failed, or their work has ended. They get SIGTERM some time later. */
+  leftAt?: number;
 }
 
 let count = 0;
@@ -52,15 +52,15 @@ export class Watch {
     this.#deadlines.forEach((deadline) => (deadline.wasWatched ||= !instructions.endsWithHolder));
     const times = this.#deadlines.map((deadline) => deadline.read());
     const [lostAt, killAt] = [Math.min(...times.map((time) => time.lostAt)), Math.min(...times.map((time) => time.killAt))];
-    const { isStopped, isKilled, failedAt, ...rest } = instructions;
+    const { isStopped, isKilled, leftAt, ...rest } = instructions;
     const { context, ticket } = this.#deadlines[0]!.position;
-    const isUntold = !isStopped && (this.#isStopped || failedAt !== undefined);
-    const stopAt = isStopped || this.#isStopped ? 0 : failedAt && Math.min(...this.#deadlines.map((one) => one.findStop(failedAt)));
+    const isUntold = !isStopped && (this.#isStopped || leftAt !== undefined);
+    const stopAt = isStopped || this.#isStopped ? 0 : leftAt && Math.min(...this.#deadlines.map((one) => one.findStop(leftAt)));
     sendOrder({
       order: { ...rest, id: this.#id, since: this.since, stopAt, lostAt, killAt: isKilled ? 0 : killAt, isAwaited: this.isAwaited },
       onEnd: ({ ended }) => {
         this.#ended?.resolve(ended);
-        void (isUntold && ended.length > 0 && context.warn(`${ticket.key} has ended ${ended.join(", ")}, which failed work had left`));
+        void (isUntold && ended.length > 0 && context.warn(`${ticket.key} has ended ${ended.join(", ")}, which its work had left`));
       },
       warn: context.warn,
     });

@@ -302,7 +302,7 @@ await runCase({
         await end(stop);
       }, stop).catch(() => {});
       ok(wasSpared && connection.readableEnded, `${start.name}, ${code}, ${end}`);
-      ok(warnings.splice(0).some((warning) => warning.endsWith("which failed work had left")));
+      ok(warnings.splice(0).some((warning) => warning.endsWith("which its work had left")));
     }
   },
 

@@ -153,7 +153,7 @@ await runCase({
     const command = `trap 'cat <>${socket} >&0; exit' TERM; cat <${socket}`;
     const call = runProgram(`
       import { spawn } from "node:child_process";
-      const lock = await new Client({ endpoints: "${endpoints}" }).lock("${name}-cleanup");
+      const lock = await new Client({ endpoints: "${endpoints}", stopTimeoutMs: 50 }).lock("${name}-cleanup");
       spawn("bash", ["-c", ${JSON.stringify(command)}], { env: lock.env, stdio: "ignore" });
       process.stdin.once("data", () => (lock.release(), process.stdin.once("data", () => process.exit())));`);
     await connected();

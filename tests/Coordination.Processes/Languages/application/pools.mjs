@@ -1,9 +1,12 @@
 // The commands that worker threads and forks start for a lock in Node.
 import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { exec, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { assertHeldUntil, client, connected, name, other, remove, runCase, script, server, stopped, using, warnings } from "./cases.mjs";
+import { Client } from "coordination-client";
+import {
+  assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, script, server, stopped, using, warnings,
+} from "./cases.mjs";
 import { awaitSearch, outside, startFork, startThread, titled, WORKER } from "./processes.mjs";
 
 await runCase({
@@ -227,5 +230,43 @@ await runCase({
       connection.end();
       await Promise.all([worker.terminate(), neighbour && neighbour.release()]);
     }
+  },
+
+  /** A worker that imports the package identifies a command that hides its mark. Other such commands stay at a loss. */
+  async recorded() {
+    const worker = new Worker(`require("coordination-client"); ${WORKER}`, { eval: true });
+    const start = (env) => (worker.postMessage({ command: titled(), env }), connected());
+    let own;
+    await rejects(client.withLock(name, async ({ env }) => {
+      own = await start(env);
+      throw new Error("sibling");
+    }), /sibling/);
+    ok(own.readableEnded);
+
+    const [lock, neighbour] = [await client.lock(name), await client.lock(`${name}-2`)];
+    const [lost, ...others] = [await start(lock.env), await start(neighbour.env), await start(undefined)];
+    await Promise.all([once(lost, "close"), remove(lock)]);
+    await lock.release();
+    ok(others.every((one) => !one.readableEnded));
+    await Promise.all(others.map((one) => once(one.end(), "close")));
+    await Promise.all([neighbour.release(), worker.terminate()]);
+  },
+
+  /** After a success, the end of a pipeline finishes under the lock. A daemon stays. */
+  async pipeline() {
+    const [worker, patient] = [startThread(), new Client({ endpoints, stopTimeoutMs: 600_000 })];
+    const command = `(${script()}) > /dev/null 2>&1 & exit 0`;
+    for (const start of [({ env }) => worker.postMessage({ command, env }), () => exec(command)]) {
+      const connecting = connected();
+      const [call, connection] = [patient.withLock(name, (lock) => (start(lock), connecting)), await connecting];
+      await assertHeldUntil(call, () => (ok(!connection.readableEnded), connection.end()));
+    }
+
+    const daemon = await patient.withLock(name, async ({ env }) => {
+      worker.postMessage({ command: `setsid --fork ${script()}`, env, isReported: true });
+      return (await Promise.all([connected(), once(worker, "message")]))[0];
+    });
+    ok(!daemon.readableEnded);
+    await Promise.all([once(daemon.end(), "close"), worker.terminate(), patient.close()]);
   },
 });
