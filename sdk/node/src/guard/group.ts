@@ -3,12 +3,6 @@ import { findStartedBy, isRunning, TICK_MS } from "./processes.js";
 import { readRecords, UNKNOWN } from "./records.js";
 import type { Entry, Table } from "./table.js";
 
-/** A daemon leaves its parent within this time, or in a command that continues or succeeds. */
-const DAEMON_MS = 200;
-
-/** The time in which the guard learns that a command has failed. */
-const VERDICT_MS = 1000;
-
 /** The processes of an order. */
 export class Group {
   members = new Set<Entry>();
@@ -17,10 +11,6 @@ export class Group {
   #misses = 0;
   /** Whether its workers have recorded all their commands. Without a record, that is unknown. */
   #isRecorded: boolean | undefined;
-  /** The sessions of the detached commands of workers. */
-  readonly #sessions = new Set<number>();
-  /** Members in other sessions that had a parent in the group, with the time until which they stay. */
-  #attached = new Map<Entry, number>();
   #wasDue = false;
 
   constructor(public order: Order) {}
@@ -56,11 +46,9 @@ export class Group {
     const named = (order.processes ?? []).flatMap((one) => table.find(one) ?? []);
     named.forEach((entry) => (entry.isNamed = true));
 
-    // A daemon leaves its parent and its session, and thus its command. A tool whose wrapper has died is no daemon.
-    const isNear = ({ session, isFromWorker }: Entry) => session === table.session || session === order.pid
-      || (order.isEnvironment && (!order.sparesDaemons || isFromWorker || this.#sessions.has(session)));
-    const isLeftBehind = (entry: Entry) =>
-      this.#attached.has(entry) && (isDue || order.stopAt !== undefined || time < this.#attached.get(entry)!);
+    // A daemon leaves its parent and its session. It stays if its command has succeeded, or belongs to no lock.
+    const sparesDaemons = order.endsWithHolder || (order.isAwaited && order.stopAt === undefined && !order.isEnvironment);
+    const isDaemon = ({ session }: Entry) => session !== table.session && session !== order.pid;
     const fromThread = order.thread ? findStartedBy(table.holder, order.thread) : [];
     const isNewAndUnmarked = (entry: Entry) => entry.marks.size === 0 && entry.startedAt >= order.since - 2 * TICK_MS;
 
@@ -69,8 +57,8 @@ export class Group {
       entry.isFromWorker && entry.opaqueReads >= 2 && isNewAndUnmarked(entry)
       && (isLost || (order.stopAt !== undefined && table.hasLostWorker(entry)));
     const isMember = (entry: Entry) =>
-      (this.members.has(entry) && (this.#wasDue || isNear(entry) || isLeftBehind(entry)))
-      || (entry.marks.has(order.mark!) && isNear(entry))
+      (this.members.has(entry) && this.#wasDue)
+      || ((this.members.has(entry) || entry.marks.has(order.mark!)) && !(sparesDaemons && isDaemon(entry)))
       || entry.session === order.pid
       || (fromThread.includes(entry.pid) && isNewAndUnmarked(entry))
       || (order.hasWorkers && isHolderDead && entry.session === table.session && (entry.isFork || entry.isFromWorker))
@@ -80,10 +68,6 @@ export class Group {
     members.forEach((entry) => table.findChildren(entry).forEach((child) => members.add(child)));
     this.members = new Set(members.values().filter(isRunning));
     members.difference(this.members).forEach((entry) => table.forget(entry));
-    this.members.forEach(({ pid, session, isFromWorker }) => isFromWorker && pid === session && this.#sessions.add(session));
-    const isAttached = (entry: Entry) => this.members.has(table.findParent(entry)!) && time - entry.startedAt > DAEMON_MS;
-    this.#attached = new Map(this.members.values().filter((entry) => !isNear(entry) && (isAttached(entry) || this.#attached.has(entry)))
-      .map((entry) => [entry, isAttached(entry) ? time + VERDICT_MS : this.#attached.get(entry)!]));
     this.#wasDue = isDue;
     this.#misses = members.size === 0 && (isHolderDead || order.isAwaited) ? this.#misses + 1 : 0;
   }

@@ -7,10 +7,8 @@ export interface Selection {
   /** The id of the command. If that is detached, it also is the id of its session. */
   pid?: number;
   mark?: string;
-  /** Whether it is a lock's `env`, whose mark also counts in other sessions. */
+  /** Whether it is a lock's `env`, whose processes workers start. */
   isEnvironment?: boolean;
-  /** Whether its daemons stay, although it is an `env`. */
-  sparesDaemons?: boolean;
   /** The last records of a flag that the holder has deleted. */
   records?: Process[];
   /** A thread of the holder, whose commands belong to it unless they have another mark. */

@@ -26,16 +26,13 @@ export function recordCommand(variables: string[] | undefined, pid?: number): vo
   }
 }
 
-/** How the work has ended. That is unknown at a plain release, and at the end of `await using`. */
-export type End = "succeeded" | "unknown" | "cut short";
-
 /** A process that has these variables belongs to the lock, whatever has started it. */
 export class Environment {
   readonly #mark = createMark();
   /** The dot hides it from `rm *`. */
   readonly #flag = [tmpdir(), "/dev/shm"].map((folder) => resolve(folder, `.${this.#mark}`)).find(tryCreate);
   readonly #watch = new Watch(() => this.#instruct());
-  #end: End | undefined;
+  #isCutShort = false;
   #stoppedAt: number | undefined;
   #records: Process[] = [];
   #interruptions = 0;
@@ -52,9 +49,9 @@ export class Environment {
   }
 
   /** Unless the work is cut short, its processes get some time. The end of a pipeline can still be writing. */
-  stop(end: End): void {
+  stop(isCutShort: boolean): void {
     if (this.#stoppedAt === undefined) {
-      [this.#stoppedAt, this.#end, this.#records] = [readUptime(), end, readRecords(this.#flag)];
+      [this.#stoppedAt, this.#isCutShort, this.#records] = [readUptime(), isCutShort, readRecords(this.#flag)];
       attempt(() => this.#flag && rmSync(this.#flag));
       this.#watch.send();
     }
@@ -79,8 +76,7 @@ export class Environment {
     attempt(() => this.#flag && utimesSync(this.#flag, new Date(), new Date()));
     return {
       mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, records: this.#records,
-      isStopped: this.#end === "cut short" || this.#interruptions > 0,
-      sparesDaemons: this.#end === "succeeded", leftAt: this.#stoppedAt,
+      isStopped: this.#isCutShort || this.#interruptions > 0, leftAt: this.#stoppedAt,
     };
   }
 }

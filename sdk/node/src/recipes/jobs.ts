@@ -8,7 +8,7 @@ import { after, now, within } from "../time.js";
 import type { Child } from "./child.js";
 import { addLock, findChildren, observe, removeLock } from "./children.js";
 import { Deadline } from "./deadline.js";
-import { type End, Environment } from "./environment.js";
+import { Environment } from "./environment.js";
 import { Outcome } from "./outcome.js";
 import type { Position } from "./position.js";
 
@@ -19,8 +19,6 @@ export class Jobs {
   readonly context: Context;
   readonly key: string;
   readonly deadline: Deadline;
-  /** Whether the holder's function has returned, and its jobs have ended. */
-  hasSucceeded = false;
   readonly #since = now();
   readonly #running = new Set<{ name: string; child: Child | undefined }>();
   readonly #changed = new Condition();
@@ -30,7 +28,8 @@ export class Jobs {
   readonly #kept = new Set<Child>();
   #environment: Environment | undefined;
   #isClosed = false;
-  #end: End | undefined;
+  /** Set at the lock's signal. */
+  #isCutShort: boolean | undefined;
   #isCancelled = false;
   #isLosing = false;
   #hasFailed = false;
@@ -156,7 +155,7 @@ export class Jobs {
   /** Called before the lock's signal. If that cancels the work, a listener can stop a tracked child in any way, such as a message. */
   stop(isCancelled: boolean): void {
     this.#isCancelled = isCancelled;
-    this.#end = isCancelled || this.#hasFailed || !this.isEmpty ? "cut short" : this.hasSucceeded ? "succeeded" : "unknown";
+    this.#isCutShort = isCancelled || this.#hasFailed || !this.isEmpty;
     this.deadline.beginWait();
     void (isCancelled && this.#kept.forEach((child) => child.cutShort()));
   }
@@ -180,7 +179,7 @@ export class Jobs {
 
   /** Ends the processes with the lock's `env` if the work must stop, also those that start later. */
   stopCommands(): void {
-    void (this.#end && this.#environment?.stop(this.#end));
+    void (this.#isCutShort !== undefined && this.#environment?.stop(this.#isCutShort));
   }
 
   /** Called when the holder's function has failed. Its commands keep the lock. A possible service does that only for a while. */

@@ -114,7 +114,6 @@ async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
     }
 
     await lock.jobs.untilEnded();
-    lock.jobs.hasSucceeded = true;
     return result;
   } catch (error) {
     lock.jobs.abandon();

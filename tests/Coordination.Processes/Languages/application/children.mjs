@@ -9,7 +9,7 @@ import { Client } from "coordination-client";
 import {
   assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, using, warnings,
 } from "./cases.mjs";
-import { awaitSearch, run, stubborn } from "./processes.mjs";
+import { run, stubborn } from "./processes.mjs";
 
 await runCase({
   async cancelled() {
@@ -274,18 +274,16 @@ await runCase({
     await assertHeldUntil(call, () => connection.end());
   },
 
-  /** A tool has its own session, and its wrapper dies. */
+  /** A tool has its own session, and its wrapper dies or fails. */
   async wrapped() {
-    const connection = await client.withLock(name, async () => {
-      const [wrapper, tool] = [exec(`exec setsid --fork --wait sh -c "${script()}"`), await connected()];
-
-      // The tool is older than a daemon that leaves its parent.
-      for (const begin = uptime(); uptime() < begin + 0.25; await awaitSearch());
-      await awaitSearch();
-      await Promise.all([once(wrapper, "exit"), process.kill(wrapper.pid, "SIGKILL")]);
-      return tool;
-    });
-    ok(connection.readableEnded);
+    for (const [wait, end] of [["--wait", ({ pid }) => process.kill(pid, "SIGKILL")], ["", ({ stdin }) => stdin.end()]]) {
+      const connection = await client.withLock(name, async () => {
+        const [wrapper, tool] = [exec(`${wait && "exec"} setsid --fork ${wait} sh -c "${script()}"; read line`), await connected()];
+        await Promise.all([once(wrapper, "exit"), end(wrapper)]);
+        return tool;
+      });
+      ok(connection.readableEnded);
+    }
   },
 
   /** A step leaves a process in the background. It ends with work that fails or is cancelled, and not before. */
@@ -347,11 +345,12 @@ await runCase({
     const [connections, stop] = [[], new AbortController()];
     const keep = async () => connections.push(await connected());
 
-    // A command starts a daemon, and is killed. Another leaves a process behind, and succeeds.
+    // A command starts a daemon, and succeeds. Another leaves a process behind.
+    const daemon = `setsid --fork ${script()}; read line`;
     await client.withLock(name, async () => {
-      const child = exec(`setsid --fork ${script()}; echo; exec sleep 600`);
-      await Promise.all([keep(), once(child.stdout, "data")]);
-      await Promise.all([once(child, "exit"), child.kill()]);
+      const child = exec(daemon);
+      await keep();
+      await Promise.all([once(child, "exit"), child.stdin.end("\n")]);
     });
     await Promise.all([keep(), client.withLock(name, (lock) => void lock.track(exec(`(${script()}) & exit 0`)))]);
 

@@ -252,21 +252,17 @@ await runCase({
     await Promise.all([neighbour.release(), worker.terminate()]);
   },
 
-  /** After a success, the end of a pipeline finishes under the lock. A daemon stays. */
+  /** After a success, the end of a pipeline finishes under the lock, also in another session. */
   async pipeline() {
     const [worker, patient] = [startThread(), new Client({ endpoints, stopTimeoutMs: 600_000 })];
     const command = `(${script()}) > /dev/null 2>&1 & exit 0`;
-    for (const start of [({ env }) => worker.postMessage({ command, env }), () => exec(command)]) {
+    const inWorker = (text) => ({ env }) => worker.postMessage({ command: text, env });
+    for (const start of [inWorker(command), inWorker(`setsid --fork ${script()}`), () => exec(command)]) {
       const connecting = connected();
       const [call, connection] = [patient.withLock(name, (lock) => (start(lock), connecting)), await connecting];
       await assertHeldUntil(call, () => (ok(!connection.readableEnded), connection.end()));
     }
 
-    const daemon = await patient.withLock(name, async ({ env }) => {
-      worker.postMessage({ command: `setsid --fork ${script()}`, env, isReported: true });
-      return (await Promise.all([connected(), once(worker, "message")]))[0];
-    });
-    ok(!daemon.readableEnded);
-    await Promise.all([once(daemon.end(), "close"), worker.terminate(), patient.close()]);
+    await Promise.all([worker.terminate(), patient.close()]);
   },
 });
