@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using Coordination.Api.Admission;
 using Coordination.Api.Grains;
 using Coordination.Api.Local;
@@ -113,10 +114,16 @@ public sealed class SheddingTests
     /// <summary>Fills the memory to the middle between the limit of a priority and that of the next one.</summary>
     private static Reservation Fill(ClientMemory memory, MemoryUse use, Priority priority)
     {
+        // The capacity follows the heap of this process, which each full collection can change. So it is not measured again.
+        _ = memory.Capacity;
+        Volatile.Write(ref NextMeasurementOf(memory), long.MaxValue);
         var (levels, others) = (new MemoryLevels(memory.Capacity, 0, 0, 0), new Reservation(memory, MemoryUse.Copy));
         Assert.True(others.TryResize((levels.LimitOf(use, priority) + levels.LimitOf(use, priority + 1)) / 2));
         return others;
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_measureAt")]
+    private static extern ref long NextMeasurementOf(ClientMemory memory);
 
     private static async Task<string> SendAsync(HttpClient http, string route)
     {
