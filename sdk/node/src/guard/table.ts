@@ -4,6 +4,9 @@ import { findProcessIds, findStartedBy, type Process, readEnvironment, readStatu
 /** A new process has its parent's environment until it has loaded its program. */
 const YOUNG_MS = 2000;
 
+/** After a longer pause between two searches, an id can belong to another process. */
+const FRESH_MS = 1000;
+
 export interface Entry extends Status {
   readonly marks: Set<string>;
   /**
@@ -28,6 +31,7 @@ export class Table {
   /** The variables that the guard has inherited from the holder. */
   readonly #names = new Set(Object.keys(process.env).filter((name) => !isMark(name) && !name.startsWith("NODE_")));
   #entries = new Map<number, Entry>();
+  #refreshedAt = 0;
   #fromMain = new Set<number>();
   #children = new Map<number, Entry[]>();
 
@@ -43,9 +47,11 @@ export class Table {
   refresh(watched: Set<Entry>): void {
     const [time, pids] = [readUptime(), findProcessIds()];
     this.#fromMain = new Set(findStartedBy(this.holder, this.holder));
+    const isFresh = time - this.#refreshedAt <= FRESH_MS;
+    this.#refreshedAt = time;
     const entries = pids.flatMap((pid) => {
       const known = this.#entries.get(pid);
-      return (known && !watched.has(known) && isSettled(known, time) ? known : this.#read(pid, time)) ?? [];
+      return (known && isFresh && !watched.has(known) && isSettled(known, time) ? known : this.#read(pid, time)) ?? [];
     });
     const previous = this.#entries;
     this.#entries = new Map(entries.map((entry) => [entry.pid, entry]));

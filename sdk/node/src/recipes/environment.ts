@@ -37,7 +37,7 @@ export class Environment {
   #records: Process[] = [];
   #interruptions = 0;
 
-  constructor(deadline: Deadline) {
+  constructor(readonly deadline: Deadline) {
     this.#watch.setLocks([deadline]);
     if (!this.#flag) {
       deadline.position.context.warn(`workers cannot see the loss of a lock, because ${tmpdir()} is not writable; set TMPDIR`);
@@ -51,6 +51,7 @@ export class Environment {
   /** Unless the work is cut short, its processes get some time. The end of a pipeline can still be writing. */
   stop(isCutShort: boolean): void {
     if (this.#stoppedAt === undefined) {
+      this.#touchFlag();
       [this.#stoppedAt, this.#isCutShort, this.#records] = [readUptime(), isCutShort, readRecords(this.#flag)];
       attempt(() => this.#flag && rmSync(this.#flag));
       this.#watch.send();
@@ -71,9 +72,17 @@ export class Environment {
     return this.#watch.untilEnded();
   }
 
+  /** Cleaners of temporary folders delete old files, and some delete all. */
+  #touchFlag(): void {
+    const [flag, { hasPassed, position }] = [this.#flag, this.deadline];
+    if (flag && this.#stoppedAt === undefined && !hasPassed && !attempt(() => (utimesSync(flag, new Date(), new Date()), true))) {
+      tryCreate(flag);
+      queueMicrotask(() => position.context.warn(`${flag} was deleted, so workers may have taken ${position.ticket.key} for lost`));
+    }
+  }
+
   #instruct(): Instructions {
-    // Cleaners of temporary folders delete old files.
-    attempt(() => this.#flag && utimesSync(this.#flag, new Date(), new Date()));
+    this.#touchFlag();
     return {
       mark: this.#mark, isEnvironment: true, hasWorkers: isMainThread, flag: this.#flag, records: this.#records,
       isStopped: this.#isCutShort || this.#interruptions > 0, leftAt: this.#stoppedAt,

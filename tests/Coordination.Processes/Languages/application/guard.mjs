@@ -6,9 +6,11 @@ import fs, { mkdtempSync, rmSync } from "node:fs";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import os, { tmpdir } from "node:os";
 import { promisify } from "node:util";
-import { Client, LockLostError } from "coordination-client";
-import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped } from "./cases.mjs";
+import { Client, isLockLost, LockLostError } from "coordination-client";
+import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, warnings } from "./cases.mjs";
 import { assertCleans, cleaning, outside, run, startHolder, startThread, WORKER } from "./processes.mjs";
+
+const load = (file) => createRequire(import.meta.url)(`./node_modules/coordination-client/dist/guard/${file}.js`);
 
 await runCase({
   /** Commands that ignore SIGTERM end before the next holder starts, whatever has happened to their holder. */
@@ -251,7 +253,6 @@ await runCase({
 
   /** An old process dies during a search, and nothing reaps it. */
   async zombie() {
-    const load = (file) => createRequire(import.meta.url)(`./node_modules/coordination-client/dist/guard/${file}.js`);
     const [{ Group }, { Table }, { readStatus }] = ["group", "table", "processes"].map(load);
     const { pid } = spawn("sleep", ["600"], { env: { ...process.env, COORDINATION_MARK_old: "1" } });
     const table = new Table(process.pid);
@@ -271,5 +272,32 @@ await runCase({
 
     os.uptime = uptime;
     ok(group.isOver);
+  },
+
+  /** While the guard is idle, a command gets the id of an old process. */
+  async reused() {
+    const [{ Table }, { readStatus }] = ["table", "processes"].map(load);
+    const [child, table, { uptime }] = [spawn("sleep", ["600"]), new Table(process.pid), os];
+    const command = readStatus(child.pid);
+    table.refresh(new Set());
+    Object.assign(table.find(command), { startedAt: 0, opaqueReads: 0 });
+    os.uptime = () => uptime() + 30;
+    table.refresh(new Set());
+    os.uptime = uptime;
+    child.kill();
+    ok(table.find(command));
+  },
+
+  /** A job empties the temporary folder. The next renewal restores the file of `lock.env`. */
+  async emptied() {
+    const lock = await client.lock(name, { ttlMs: 6000 });
+    const { env } = lock;
+    rmSync(Object.entries(env).find(([variable]) => !(variable in process.env))[1]);
+    while (isLockLost(env)) {
+      ok(!lock.isLost && !(await other.tryLock(name, { waitMs: 100 })));
+    }
+
+    await lock.release();
+    ok(isLockLost(env) && warnings.some((warning) => warning.includes("was deleted")));
   },
 });
