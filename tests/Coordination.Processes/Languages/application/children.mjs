@@ -293,8 +293,8 @@ await runCase({
       const stop = new AbortController();
       let connection, wasSpared;
       await client.withLock(name, async () => {
-        start(`(${script()}) > /dev/null 2>&1 & exit ${code}`);
-        connection = await connected();
+        const step = start(`(${script()}) > /dev/null 2>&1 & exit ${code}`);
+        [connection] = await Promise.all([connected(), start === exec && once(step, "exit")]);
         await other.tryLock(name, { waitMs: 500 });
         wasSpared = !connection.readableEnded;
         await end(stop);

@@ -257,9 +257,9 @@ await runCase({
     const [worker, patient] = [startThread(), new Client({ endpoints, stopTimeoutMs: 600_000 })];
     const command = `(${script()}) > /dev/null 2>&1 & exit 0`;
     const inWorker = (text) => ({ env }) => worker.postMessage({ command: text, env });
-    for (const start of [inWorker(command), inWorker(`setsid --fork ${script()}`), () => exec(command)]) {
+    for (const start of [inWorker(command), inWorker(`setsid --fork ${script()}`), () => once(exec(command), "exit")]) {
       const connecting = connected();
-      const [call, connection] = [patient.withLock(name, (lock) => (start(lock), connecting)), await connecting];
+      const [call, connection] = [patient.withLock(name, (lock) => Promise.all([start(lock), connecting])), await connecting];
       await assertHeldUntil(call, () => (ok(!connection.readableEnded), connection.end()));
     }
 
