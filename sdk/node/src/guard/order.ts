@@ -13,7 +13,7 @@ export interface Selection {
   records?: Process[];
   /** A thread of the holder, whose commands belong to it unless they have another mark. */
   thread?: number;
-  /** Whether worker threads or forks work for it. Then all their commands, and the forks, end with the holder. */
+  /** Whether worker threads or forks can have its `env`. Then all their commands, and the forks, end with the holder. */
   hasWorkers?: boolean;
 }
 

@@ -4,7 +4,6 @@ import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
 import { recordCommand } from "./environment.js";
 import { findFlow } from "./flow.js";
-import { findOldestLock } from "./held.js";
 import { findRefusal } from "./refusal.js";
 import { type Instructions, Watch } from "./watch.js";
 
@@ -30,22 +29,21 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
 
   recordCommand(options.envPairs);
   const owners = [...new Set(findFlow().map((lock) => lock.jobs))].filter((jobs) => jobs.acceptsWork);
-  const oldest = findOldestLock();
-  if (!oldest) {
+  if (owners.length === 0) {
     return spawn(options);
   }
 
   const mark = createMark();
-  let instructions: Instructions | undefined = { mark, thread: findOwnThread(), endsWithHolder: owners.length === 0 };
+  let instructions: Instructions = { mark, thread: findOwnThread() };
   const watch = new Watch(() => instructions);
   let result: ReturnType<Binding["spawn"]> | undefined;
   try {
-    watch.setLocks((owners.length > 0 ? owners : [oldest]).map((jobs) => jobs.deadline));
+    watch.setLocks(owners.map((jobs) => jobs.deadline));
     return (result = spawn({ ...options, envPairs: [...options.envPairs, `${mark}=1`] }));
   } finally {
     // A timeout ends only the command itself.
     const hasFailed = result?.status !== 0 || !!result.error;
-    instructions = owners.length > 0 ? { mark, isStopped: !!result?.error, leftAt: hasFailed ? readUptime() : undefined } : undefined;
+    instructions = { mark, isStopped: !!result?.error, leftAt: hasFailed ? readUptime() : undefined };
     const ended = watch.untilEnded();
     owners.forEach((jobs) => hasFailed && jobs.addProcesses(`the descendants of ${options.file}`, ended));
   }

@@ -1,9 +1,9 @@
 import { ChildProcess } from "node:child_process";
 import { addAbortListener } from "node:events";
-import { isMainThread, type Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import { findDescendants, type Process, readStatus, readUptime } from "../guard/processes.js";
 import { after } from "../time.js";
-import { findOldestLock } from "./held.js";
+import { held } from "./held.js";
 import type { Jobs } from "./jobs.js";
 import { findThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
 import { type Instructions, Watch } from "./watch.js";
@@ -118,7 +118,7 @@ export class Child {
     }
 
     // After a removal, other locks are still held, and a pool's worker can also serve them.
-    if (isInferred && this.#isWorker && jobs.deadline.position.isRemoved && findOldestLock()) {
+    if (isInferred && this.#isWorker && jobs.deadline.position.isRemoved && held.size > 0) {
       jobs.disown(this);
       return `${this.name} continues without ${jobs.key}, because it can be the worker of a pool; if it is a job, pass it to track`;
     }
@@ -132,11 +132,10 @@ export class Child {
     this.update();
   }
 
-  /** Tells the guard about a change. Node can hide for which lock a command works, so each one ends with a holder at least. */
+  /** Reports a change to the guard and to its locks. */
   update(): void {
     const owners = [...this.#owners.keys()].filter((jobs) => !this.#isGone && this.#owners.get(jobs) !== "cleanup");
-    const oldest = owners.length === 0 && this.#pid && !this.hasExited && this.#isReferenced && findOldestLock(this.number);
-    this.#watch.setLocks((oldest ? [oldest] : owners).map((jobs) => jobs.deadline));
+    this.#watch.setLocks(owners.map((jobs) => jobs.deadline));
     owners.forEach((jobs) => jobs.notify());
   }
 
@@ -223,7 +222,7 @@ export class Child {
   }
 
   #instruct(): Instructions | undefined {
-    const [pid, hasWorkers] = [this.#pid, (this.#isWorker || this.#isFork) && isMainThread];
+    const pid = this.#pid;
     const endsWithHolder = !this.#owners.keys().some((jobs) => this.isWorkOf(jobs));
     if (this.#isGone || (endsWithHolder && (this.hasExited || !this.#isReferenced))) {
       return undefined;
@@ -231,7 +230,7 @@ export class Child {
 
     const own = pid && !this.hasExited ? (this.#own ??= readStatus(pid)) : undefined;
     return {
-      processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, hasWorkers, endsWithHolder,
+      processes: [...(own ? [own] : []), ...this.#descendants], pid, mark: this.start.mark, endsWithHolder,
       thread: this.hasExited ? undefined : this.start.thread, signalled: this.#isSignalled ? own : undefined,
       leftAt: this.#leftAt, isStopped: this.#isSignalledAlone && this.#leftAt !== undefined,
       isKilled: this.#isKilled && this.hasExited,

@@ -11,7 +11,7 @@ import { observeBlockingCommands } from "./blocking-commands.js";
 import { Child, type Start } from "./child.js";
 import { recordCommand } from "./environment.js";
 import { findFlow } from "./flow.js";
-import { findOldestLock, held } from "./held.js";
+import { held } from "./held.js";
 import type { Jobs } from "./jobs.js";
 import { findRefusal, refuse } from "./refusal.js";
 import { recordMainProcesses } from "./thread-commands.js";
@@ -41,17 +41,9 @@ recordMainProcesses();
 wrapMethods();
 observeBlockingCommands();
 
-/** Called when a lock is acquired. Returns the number that the next child gets. */
-export function addLock(jobs: Jobs): number {
-  held.set(jobs, starts);
+/** Returns the number that the next child gets. */
+export function countStarts(): number {
   return starts;
-}
-
-/** Called when a lock is lost or released. */
-export function removeLock(jobs: Jobs): void {
-  const wasOldest = running.size > 0 && findOldestLock() === jobs;
-  held.delete(jobs);
-  void (wasOldest && running.forEach((child) => child.update()));
 }
 
 /** Returns the children that run, from a number on. */
@@ -96,7 +88,6 @@ function wrapMethods(): void {
     if (!child.hasExited) {
       declared.forEach((jobs) => jobs.own(child));
       findFlow().forEach((lock) => lock.jobs.own(child, false));
-      child.update();
     }
 
     return result;

@@ -6,9 +6,10 @@ import { CoordinationError, ignore, LockLostError } from "../errors.js";
 import { Condition } from "../signals.js";
 import { after, now, within } from "../time.js";
 import type { Child } from "./child.js";
-import { addLock, findChildren, observe, removeLock } from "./children.js";
+import { countStarts, findChildren, observe } from "./children.js";
 import { Deadline } from "./deadline.js";
 import { Environment } from "./environment.js";
+import { held } from "./held.js";
 import { Outcome } from "./outcome.js";
 import type { Position } from "./position.js";
 
@@ -22,7 +23,7 @@ export class Jobs {
   readonly #since = now();
   readonly #running = new Set<{ name: string; child: Child | undefined }>();
   readonly #changed = new Condition();
-  readonly #firstChild = addLock(this);
+  readonly #firstChild = countStarts();
   readonly #children = new Set<Child>();
   /** The children that are jobs. */
   readonly #kept = new Set<Child>();
@@ -39,6 +40,7 @@ export class Jobs {
     this.context = position.context;
     this.key = position.ticket.key;
     this.deadline = new Deadline(position);
+    held.add(this);
   }
 
   get ageMs(): number {
@@ -168,7 +170,7 @@ export class Jobs {
   /** Called at a loss, before the lock's signal. */
   lose(): void {
     this.#isLosing = true;
-    removeLock(this);
+    held.delete(this);
     [...this.#children].flatMap((child) => child.lose(this) ?? []).forEach((warning) => this.#warn(warning));
     for (const watch of this.deadline.watches.filter((one) => one.isAwaited)) {
       this.addProcesses("the descendants of its commands", watch.untilEnded());
@@ -225,7 +227,7 @@ export class Jobs {
 
     this.#isClosed = true;
     await (this.deadline.watches.length > 0 ? this.#settleProcesses() : undefined);
-    removeLock(this);
+    held.delete(this);
     for (const child of this.#children) {
       if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this) && (this.#hasFailed || !child.isWorker)) {
         this.#warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`);

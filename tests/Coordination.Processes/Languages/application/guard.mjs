@@ -26,8 +26,7 @@ await runCase({
       ["thread().postMessage({ command, env: lock.env })", block], ["thread().postMessage({ command })", `${search}.then(process.exit)`],
       ['spawn(`(${command}) & exit 0`, { shell: true, stdio: "ignore" })', `${search}.then(process.exit)`],
       ['execSync(`(${command}) & exit 0`, { stdio: "ignore" })', `${search}.then(process.exit)`],
-      [`process.execPath = "/deleted"; ${spawned}`, block], [`outside(() => ${spawned})`, "process.exit()"],
-      ["fork().send({ command })", block],
+      [`process.execPath = "/deleted"; ${spawned}`, block], ["fork().send({ command })", block],
       ["fork().send({ command, env: lock.env })", 'process.kill(process.pid, "SIGKILL")'],
     ].entries()) {
       const holder = startHolder(`${name}-${index}`, script('trap "" TERM;'), start, end, { ttlMs: 10_000 });
@@ -164,6 +163,22 @@ await runCase({
     cleanup.on("error", () => {}).write("alive");
     equal(`${(await Promise.race([once(cleanup, "data"), once(cleanup, "close")]))[0]}`, "alive");
     await once(cleanup.end(), "close");
+  },
+
+  /** The processes of other work survive the holder, also if a lock has a command, a fork or a thread. */
+  async unrelated() {
+    const spawned = 'spawn(command, { shell: true, stdio: "ignore" })';
+    const cases = [spawned, 'execSync(command, { stdio: "ignore" })', "fork().send({ command })", "thread().postMessage({ command })"];
+    for (const [index, unrelated] of cases.entries()) {
+      const start = `fork().send({ command: "true" }); thread(); ${spawned}`;
+      const holder = startHolder(`${name}-${index}`, script(), start, `outside(() => ${unrelated})`, { ttlMs: 600_000 });
+      const own = await connected();
+      const [foreign] = await Promise.all([connected(), holder.stdin.write("start")]);
+      await Promise.all([once(own, "close"), holder.kill(9)]);
+      equal(await other.tryLock(`${name}-${index}`, { waitMs: 250 }), null);
+      ok(!foreign.readableEnded, unrelated);
+      await once(foreign.end(), "close");
+    }
   },
 
   /** A thread starts its first command during an exit. */
