@@ -1,28 +1,22 @@
-import { ChildProcess } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
-import { Worker } from "node:worker_threads";
 import type { Context } from "../context.js";
-import { CoordinationError, ignore, LockLostError } from "../errors.js";
-import { Condition } from "../signals.js";
+import { CoordinationError } from "../errors.js";
 import { after, now, within } from "../time.js";
 import type { Child } from "./child.js";
-import { countStarts, findChildren, observe } from "./children.js";
+import { countStarts, findChildren } from "./children.js";
 import { Deadline } from "./deadline.js";
 import { Environment } from "./environment.js";
 import { held } from "./held.js";
-import { Outcome } from "./outcome.js";
+import { Pending } from "./pending.js";
 import type { Position } from "./position.js";
-
-export type Job = PromiseLike<unknown> | ChildProcess | Worker;
 
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
   readonly context: Context;
   readonly key: string;
   readonly deadline: Deadline;
+  readonly pending = new Pending();
   readonly #since = now();
-  readonly #running = new Set<{ name: string; child: Child | undefined }>();
-  readonly #changed = new Condition();
   readonly #firstChild = countStarts();
   readonly #children = new Set<Child>();
   /** The children that are jobs. */
@@ -48,7 +42,11 @@ export class Jobs {
   }
 
   get isEmpty(): boolean {
-    return this.#running.size === 0;
+    return this.pending.isEmpty;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   /** Whether a new command in its flow is work. After the signal for a loss, it can be a cleanup, such as that of an address. */
@@ -80,45 +78,6 @@ export class Jobs {
     return this.#environment.variables;
   }
 
-  track(start: Job | (() => Job)): Job {
-    if (this.#isClosed) {
-      const error = new CoordinationError(`${this.key} is already released; track a job before your function ends`);
-      if (typeof start !== "function") {
-        // A caller such as `Promise.all` can drop the error. The job's own failure must not end the process.
-        this.context.warn("a job runs without its lock; pass a function to track, which then does not start it", error);
-        void Promise.resolve(start).catch(ignore);
-      }
-
-      throw error;
-    }
-
-    if (typeof start === "function" && this.isLost) {
-      throw new LockLostError(`the job has not started, because ${this.key} is lost`);
-    }
-
-    const job = typeof start === "function" ? start() : start;
-    if (job instanceof ChildProcess || job instanceof Worker) {
-      this.keep(observe(job));
-
-      // The processes of older releases of execa are also promises.
-      const outcome = "then" in job ? this.#trackPromise(job as PromiseLike<unknown>) : undefined;
-      for (const name of outcome ? (["then", "catch", "finally"] as const) : []) {
-        Reflect.defineProperty(job, name, { value: outcome![name].bind(outcome), configurable: true, writable: true });
-      }
-
-      return job;
-    }
-
-    if (typeof job?.then !== "function") {
-      throw new TypeError("track needs a promise, a child process or a worker thread, or a function that returns one");
-    }
-
-    // The promises of `exec`, `execFile` and execa reject at a timeout or an abort, while their process still works.
-    void ("nodeChildProcess" in job && job.nodeChildProcess instanceof ChildProcess && this.track(job.nodeChildProcess));
-    const child = "child" in job && job.child instanceof ChildProcess ? { child: this.track(job.child) } : {};
-    return Object.assign(this.#trackPromise(job), child);
-  }
-
   /**
    * Records that a child belongs to the lock.
    * @param isDeclared Whether the program has said so. Otherwise it has only started in the lock's flow.
@@ -134,12 +93,12 @@ export class Jobs {
   disown(child: Child): void {
     if (this.#children.delete(child)) {
       child.removeOwner(this);
-      this.#changed.notify();
+      this.pending.changed.notify();
     }
   }
 
   notify(): void {
-    this.#changed.notify();
+    this.pending.changed.notify();
   }
 
   /** Makes a child a job. */
@@ -148,10 +107,10 @@ export class Jobs {
       this.#kept.add(child);
       this.own(child);
       const ended = child.untilEnded().finally(() => this.#kept.delete(child));
-      this.#add(`${child.name} or its descendants`, ended, child);
+      this.pending.add(`${child.name} or its descendants`, ended, child);
     }
 
-    this.#changed.notify();
+    this.pending.changed.notify();
   }
 
   /** Called before the lock's signal. If that cancels the work, a listener can stop a tracked child in any way, such as a message. */
@@ -190,25 +149,25 @@ export class Jobs {
     for (const child of [...this.#children].filter((one) => one.isRunningCommand && one.isWorkOf(this))) {
       const limitMs = child.mayBeService ? this.context.stopTimeoutMs : undefined;
       const isOver = () => !this.#children.has(child) || !child.isRunningCommand;
-      this.addProcesses(child.name, this.#changed.until(isOver, undefined, limitMs));
+      this.addProcesses(child.name, this.pending.changed.until(isOver, undefined, limitMs));
     }
   }
 
   /** Waits without a time limit, and warns after the stop timeout. */
   async untilEnded(): Promise<void> {
     this.deadline.beginWait();
-    const warn = () => this.context.warn(`the release of ${this.key} waits for ${this.#listNames()}`);
+    const warn = () => this.context.warn(`the release of ${this.key} waits for ${this.pending.names}`);
     const stopTimer = after(this.isEmpty ? Infinity : this.context.stopTimeoutMs, () => this.isEmpty || warn());
-    const isWorkOver = () => [...this.#running].every(({ child }) => child?.isTerminatedThread);
+    const isWorkOver = () => this.pending.hasOnlyTerminatedThreads;
     while (!this.isEmpty) {
-      await this.#changed.until(isWorkOver);
+      await this.pending.changed.until(isWorkOver);
 
       // The code that awaits a job can track the next one.
       await setImmediate();
       if (!this.isEmpty && isWorkOver()) {
         // A terminated thread cannot exit until the command of its `execSync` has ended.
         const resume = this.#environment?.interrupt();
-        await this.#changed.until(() => this.isEmpty);
+        await this.pending.changed.until(() => this.isEmpty);
         resume?.();
         await setImmediate();
       }
@@ -241,7 +200,7 @@ export class Jobs {
 
   /** Keeps the lock, and this process, until some processes have ended. */
   addProcesses(name: string, ended: Promise<unknown>): void {
-    this.#add(name, this.context.retaining(ended));
+    this.pending.add(name, this.context.retaining(ended));
   }
 
   /** Only work that succeeds can leave a process running. It can also be the end of a pipeline, so the release waits for a while. */
@@ -263,32 +222,8 @@ export class Jobs {
     void (names && this.#isLosing && this.#warn(`the loss of ${this.key} has ended ${names}, which had its env, or hid their own`));
   }
 
-  #add(name: string, ended: Promise<unknown>, child?: Child): void {
-    const job = { name, child };
-    this.#running.add(job);
-    void ended.finally(() => {
-      this.#running.delete(job);
-      this.#changed.notify();
-    });
-  }
-
-  /** A failure that nothing reads is a warning. An unhandled rejection would end the process in the middle of the other jobs. */
-  #trackPromise(job: PromiseLike<unknown>): Promise<unknown> {
-    const outcome = new Outcome((resolve) => resolve(job));
-    this.#add("a tracked promise", outcome.catch(async (error: unknown) => {
-      await setImmediate();
-      void (outcome.isRead || this.isStop(error) || this.context.warn(`a job of ${this.key} has failed`, error));
-    }));
-    outcome.isRead = false;
-    return outcome;
-  }
-
   /** A callback that throws must not interrupt a loss or a release. */
   #warn(message: string): void {
     queueMicrotask(() => this.context.warn(message));
-  }
-
-  #listNames(): string {
-    return [...new Set([...this.#running].map((job) => job.name))].join(", ");
   }
 }

@@ -5,10 +5,11 @@ import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
 import { signalOwners } from "./children.js";
 import { enterFlow, runInFlow, runListeners } from "./flow.js";
-import { type Job, Jobs } from "./jobs.js";
+import { Jobs } from "./jobs.js";
 import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
 import { Supervisor } from "./supervisor.js";
+import { type Job, track } from "./tracking.js";
 
 const RELEASED = new CoordinationError("the lock was released");
 
@@ -136,7 +137,7 @@ export class Lock implements AsyncDisposable {
   track<T>(job: PromiseWithChild<T> | (() => PromiseWithChild<T>)): PromiseWithChild<T>;
   track<T>(job: PromiseLike<T> | (() => PromiseLike<T>)): Promise<T>;
   track(job: Job | (() => Job)): Job {
-    return this.jobs.track(typeof job === "function" ? () => runInFlow(this, () => job()) : job);
+    return track(this.jobs, typeof job === "function" ? () => runInFlow(this, () => job()) : job);
   }
 
   /**
