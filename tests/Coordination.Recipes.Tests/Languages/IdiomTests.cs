@@ -42,6 +42,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [Theory, InlineData("cancelled"), InlineData("options"), InlineData("bystanders"), InlineData("shells"), InlineData("unreferenced")]
     [InlineData("successors"), InlineData("interrupted"), InlineData("block"), InlineData("plain"), InlineData("synchronous")]
     [InlineData("abandoned"), InlineData("spared"), InlineData("graceful"), InlineData("wrapped"), InlineData("background")]
+    [InlineData("siblings")]
     public async Task A_case_with_child_processes_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "children.mjs", name, Endpoints)).Errors);
 

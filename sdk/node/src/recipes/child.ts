@@ -82,6 +82,11 @@ export class Child {
     return this.#pid !== undefined && this.#isReferenced && (!this.hasExited || this.#hasOutput);
   }
 
+  /** Whether the program listens for its end. The other two listeners are those of `followExit`. */
+  get isAwaited(): boolean {
+    return this.handle.listenerCount("exit") + this.handle.listenerCount("close") > (this.hasExited ? 1 : 2);
+  }
+
   get isWorker(): boolean {
     return this.#isWorker;
   }
@@ -158,6 +163,7 @@ export class Child {
     });
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
       subscriptions.forEach((subscription) => subscription[Symbol.dispose]());
+      this.#owners.keys().forEach((jobs) => this.isWorkOf(jobs) && jobs.recordResult(code === 0, this.number));
 
       // The workers of a pool also exit with 0 in the middle of a task.
       void ((code === 0 && !this.#isWorker) || this.cutShort());

@@ -85,7 +85,9 @@ function wrapMethods(): void {
     const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
     void (this.pid && recordCommand(options.envPairs, this.pid));
     const child = follow(new Child(this, starts++, { signals, mark, ...describe(options) }));
-    if (!child.hasExited) {
+    if (child.hasExited) {
+      findFlow().forEach((lock) => lock.jobs.recordResult(false));
+    } else {
       declared.forEach((jobs) => jobs.own(child));
       findFlow().forEach((lock) => lock.jobs.own(child, false));
     }

@@ -113,6 +113,7 @@ async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
       throw new TypeError("the work is a generator, which would run after the release; return an array instead");
     }
 
+    lock.jobs.succeed();
     await lock.jobs.untilEnded();
     return result;
   } catch (error) {

@@ -340,6 +340,42 @@ await runCase({
     await Promise.all([patient.close(), once(service.end(), "close")]);
   },
 
+  /** A block ends with the failure of one command, while another runs. A service that starts after a failure does not keep the lock. */
+  async siblings() {
+    const [command, failure] = [promisify(exec), Promise.withResolvers()];
+    const work = async () => {
+      const running = command(script());
+      const connection = await connected();
+      await Promise.all([running, command("exit 1").finally(() => failure.resolve(connection))]).finally(() => other.holder(name));
+    };
+    const [call, connection] = [using(await client.lock(name), work).catch(() => {}), await failure.promise];
+    await assertHeldUntil(call, () => connection.end());
+
+    const missing = () => Promise.all([command(script()), once(spawn("/missing"), "exit")]);
+    const blocking = () => Promise.all([command(script()), execSync("exit 1")]);
+    const mixed = () => {
+      const [running, good] = [command(script()), command("read line")];
+      return Promise.all([running, command("exit 1")]).finally(() => (good.child.stdin.end("\n"), good));
+    };
+    for (const start of [missing, blocking, mixed]) {
+      const [failed, left] = [client.lock(name).then((lock) => using(lock, start)).catch(() => {}), await connected()];
+      await assertHeldUntil(failed, () => left.end());
+    }
+
+    const tolerate = () => command("exit 1").catch(() => {});
+    const start = () => (exec(script()), connected());
+    const afterFailure = () => tolerate().then(start);
+    const afterRetry = () => start().finally(() => tolerate().then(() => command("true")));
+    const unawaited = () => (spawn(script(), { shell: true }), connected()).finally(tolerate);
+    for (const service of [
+      await using(await client.lock(name), afterFailure), await using(await client.lock(name), afterRetry),
+      await using(await client.lock(name), unawaited), await client.withLock(name, () => start().finally(tolerate)),
+    ]) {
+      ok(!service.readableEnded);
+      await once(service.end(), "close");
+    }
+  },
+
   /** The lock neither waits for these processes, nor signals them. */
   async spared() {
     const [connections, stop] = [[], new AbortController()];
