@@ -126,6 +126,8 @@
     href: reference/jobs-and-queues.md
   - name: The clients for Node and Python
     href: reference/node-and-python.md
+  - name: Commands under a lock in Node
+    href: reference/node-commands.md
   - name: HTTP and gRPC API
     href: reference/http-api.md
   - name: HTTP requests and responses
