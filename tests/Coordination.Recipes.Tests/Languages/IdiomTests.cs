@@ -58,7 +58,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [Theory, InlineData("renewed"), InlineData("stubborn"), InlineData("trapped"), InlineData("once")]
     [InlineData("survivors"), InlineData("starting"), InlineData("crash"), InlineData("replaced"), InlineData("inside")]
     [InlineData("crowd"), InlineData("order"), InlineData("leftovers"), InlineData("zombie")]
-    [InlineData("reused"), InlineData("emptied"), InlineData("unrelated")]
+    [InlineData("reused"), InlineData("emptied"), InlineData("unrelated"), InlineData("early"), InlineData("dying")]
     public async Task A_case_with_the_guard_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "guard.mjs", name, Endpoints)).Errors);
 

@@ -1,5 +1,5 @@
 import type { Order } from "./order.js";
-import { findStartedBy, isRunning, TICK_MS } from "./processes.js";
+import { isRunning, TICK_MS } from "./processes.js";
 import { readRecords, UNKNOWN } from "./records.js";
 import type { Entry, Table } from "./table.js";
 
@@ -49,7 +49,7 @@ export class Group {
     // A daemon leaves its parent and its session. It stays if its command has succeeded, or belongs to no lock.
     const sparesDaemons = order.endsWithHolder || (order.isAwaited && order.stopAt === undefined && !order.isEnvironment);
     const isDaemon = ({ session }: Entry) => session !== table.session && session !== order.pid;
-    const fromThread = order.thread ? findStartedBy(table.holder, order.thread) : [];
+    const fromThread = order.thread ? table.findStartedBy(order.thread) : [];
     const isNewAndUnmarked = (entry: Entry) => entry.marks.size === 0 && entry.startedAt >= order.since - 2 * TICK_MS;
 
     // It may have the mark. Stopping a stranger is the smaller harm after a loss, and none after the death of its worker.

@@ -3,7 +3,7 @@ import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import { Group } from "./group.js";
 import type { Report, Request } from "./order.js";
 import { attempt, readUptime } from "./processes.js";
-import { type Entry, Table } from "./table.js";
+import type { Entry, Table } from "./table.js";
 
 const WATCH_MS = 250;
 const ENDING_MS = 20;
@@ -23,8 +23,8 @@ export class Guard {
   #notBefore = 0;
   #onDone: (() => void) | undefined;
 
-  constructor(holder: number, readonly report: (report: Report) => void) {
-    this.#table = new Table(holder);
+  constructor(table: Table, readonly report: (report: Report) => void) {
+    this.#table = table;
   }
 
   receive(request: Request): void {

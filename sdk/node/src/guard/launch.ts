@@ -7,8 +7,9 @@ import { ignore } from "../errors.js";
 import { Guard } from "./guard.js";
 import { createMark } from "./marks.js";
 import type { Report, Request } from "./order.js";
-import { attempt } from "./processes.js";
+import { attempt, readStatus } from "./processes.js";
 import { PROGRAM } from "./program.js";
+import { Table } from "./table.js";
 
 export interface Connection {
   send(request: Request): void;
@@ -41,7 +42,7 @@ export function launchProcess(onReport: (report: Report) => void, onEnd: (hasWor
 }
 
 export function launchInside(onReport: (report: Report) => void): Connection {
-  const guard = new Guard(process.pid, onReport);
+  const guard = new Guard(new Table(process.pid), onReport);
   const onExit = () => guard.finish(ignore);
   process.on("exit", onExit);
   return { send: (request) => guard.receive(request), close: () => process.off("exit", onExit) };
@@ -58,7 +59,8 @@ function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
 
     // An upgrade can have deleted the file.
     const node = existsSync(process.execPath) ? process.execPath : "/proc/self/exe";
-    const guard = spawn(node, ["-e", PROGRAM, `${process.pid}`, witness.pid ? "witness" : ""], {
+    const status = JSON.stringify(readStatus(process.pid) ?? {});
+    const guard = spawn(node, ["-e", PROGRAM, `${process.pid}`, status, witness.pid ? "witness" : ""], {
       ...createOptions(), detached: true, stdio: ["pipe", "pipe", "ignore", witness.pid ? witness.stdin : "ignore"],
     }).on("error", ignore);
     guard.unref();

@@ -1,15 +1,18 @@
 // The guard's own process. It reads requests from its input, and writes reports, as lines of JSON. The end of its input is the end of
-// the holder. Its arguments are the holder's id and "witness", if one runs.
+// the holder. Its arguments are the holder's id, its status as JSON, and "witness" if one runs.
 import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { Guard } from "./guard.js";
 import type { Request } from "./order.js";
+import type { Status } from "./processes.js";
+import { Table } from "./table.js";
 
 /** A signal that ends the holder and its witness reaches them at slightly different times. */
 const WITNESS_MS = 30;
 
-const [, holder, witness] = process.argv;
-const guard = new Guard(Number(holder), (report) => process.stdout.write(`${JSON.stringify(report)}\n`));
+const [, holder, status, witness] = process.argv;
+const table = new Table(Number(holder), JSON.parse(status!) as Status);
+const guard = new Guard(table, (report) => process.stdout.write(`${JSON.stringify(report)}\n`));
 
 for (const signal of ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"]) {
   process.on(signal, () => guard.spare(false));

@@ -5,6 +5,9 @@ import { uptime } from "node:os";
 /** The precision of start times and of the uptime. */
 export const TICK_MS = 10;
 
+/** PF_EXITING of Linux. */
+const EXITING_FLAG = 4;
+
 /** The start time distinguishes the processes that have had the same id. */
 export interface Process {
   pid: number;
@@ -52,6 +55,12 @@ export function findDescendants(parent: number): Status[] {
 
 export function isRunning({ pid, startedAt }: Process): boolean {
   return readStatus(pid)?.startedAt === startedAt;
+}
+
+/** Whether its main thread is ending, or has ended. Its children then move from thread to thread. */
+export function isExiting(pid: number): boolean {
+  const [, flags] = /.*\) (?:\S+ ){6}(\d+)/s.exec(read(`/proc/${pid}/stat`) ?? "") ?? [];
+  return flags === undefined || (Number(flags) & EXITING_FLAG) !== 0;
 }
 
 /** Returns nothing for a process that has ended. */

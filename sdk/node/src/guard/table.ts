@@ -1,5 +1,7 @@
 import { findNewMarks, isMark } from "./marks.js";
-import { findProcessIds, findStartedBy, type Process, readEnvironment, readStatus, readUptime, type Status } from "./processes.js";
+import {
+  findProcessIds, findStartedBy, isExiting, type Process, readEnvironment, readStatus, readUptime, type Status,
+} from "./processes.js";
 
 /** A new process has its parent's environment until it has loaded its program. */
 const YOUNG_MS = 2000;
@@ -35,8 +37,9 @@ export class Table {
   #fromMain = new Set<number>();
   #children = new Map<number, Entry[]>();
 
-  constructor(readonly holder: number) {
-    ({ session: this.session, group: this.group } = readStatus(holder) ?? {});
+  /** @param status The holder's own, because it can die before its guard has started. */
+  constructor(readonly holder: number, status = readStatus(holder)) {
+    ({ session: this.session, group: this.group } = status ?? {});
   }
 
   get all(): IteratorObject<Entry> {
@@ -47,6 +50,7 @@ export class Table {
   refresh(watched: Set<Entry>): void {
     const [time, pids] = [readUptime(), findProcessIds()];
     this.#fromMain = new Set(findStartedBy(this.holder, this.holder));
+    const isAlive = !isExiting(this.holder);
     const isFresh = time - this.#refreshedAt <= FRESH_MS;
     this.#refreshedAt = time;
     const entries = pids.flatMap((pid) => {
@@ -57,7 +61,7 @@ export class Table {
     this.#entries = new Map(entries.map((entry) => [entry.pid, entry]));
     this.#children = Map.groupBy(entries, (entry) => entry.parent);
     for (const entry of entries.filter((one) => previous.get(one.pid) !== one)) {
-      entry.isFromWorker = entry.parent === this.holder ? !this.#fromMain.has(entry.pid) : this.findParent(entry)?.isFork;
+      entry.isFromWorker = entry.parent === this.holder ? isAlive && !this.#fromMain.has(entry.pid) : this.findParent(entry)?.isFork;
     }
   }
 
@@ -75,6 +79,12 @@ export class Table {
   hasLostWorker(entry: Entry): boolean {
     const isOrphan = entry.parent === this.holder ? this.#fromMain.has(entry.pid) : !this.findParent(entry)?.isFork;
     return isOrphan && entry.session === this.session;
+  }
+
+  /** Returns the ids of the processes that a thread of the holder has started. */
+  findStartedBy(thread: number): number[] {
+    const pids = findStartedBy(this.holder, thread);
+    return isExiting(this.holder) ? [] : pids;
   }
 
   findChildren(parent: Entry): Entry[] {

@@ -181,6 +181,29 @@ await runCase({
     }
   },
 
+  /** The holder dies before its guard has started. */
+  async early() {
+    const folder = mkdtempSync(`${tmpdir()}/guard-`);
+    const slowNode = `#!/bin/sh\nwhile kill -0 "$3"; do sleep 0.02; done; exec "${process.execPath}" "$@"`;
+    fs.writeFileSync(`${folder}/node`, slowNode, { mode: 0o700 });
+    const start = `process.execPath = "${folder}/node"; execSync("(" + command + ") & exit 0", { stdio: "ignore" })`;
+    const holder = startHolder(name, script(), start, "process.kill(process.pid, 9)", { ttlMs: 600_000 });
+    await Promise.all([once(await connected(), "close"), holder.stdin.write("end")]);
+    rmSync(folder, { recursive: true });
+  },
+
+  /** When a holder dies, Linux moves its children from thread to thread. They do not become the commands of those threads. */
+  async dying() {
+    const [{ Table }, { readFileSync }] = [load("table"), fs];
+    const [child, table] = [spawn("sleep", ["600"]), new Table(process.pid)];
+    deepEqual(table.findStartedBy(process.pid), [child.pid]);
+    const asExiting = (status) => status.replace(/(\) (?:\S+ ){6})\d+/, "$14");
+    fs.readFileSync = (path, ...rest) => (path === `/proc/${process.pid}/stat` ? asExiting : String)(readFileSync(path, ...rest));
+    deepEqual(table.findStartedBy(process.pid), []);
+    fs.readFileSync = readFileSync;
+    child.kill();
+  },
+
   /** A thread starts its first command during an exit. */
   async starting() {
     const call = runProgram(`
