@@ -45,7 +45,7 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
     const hasFailed = result?.status !== 0 || !!result.error;
     instructions = { mark, isStopped: !!result?.error, leftAt: hasFailed ? readUptime() : undefined };
     const ended = watch.untilEnded();
-    owners.forEach((jobs) => jobs.recordResult(!hasFailed));
+    owners.forEach((jobs) => jobs.siblings.recordResult(!hasFailed));
     owners.forEach((jobs) => hasFailed && jobs.addProcesses(`the descendants of ${options.file}`, ended));
   }
 }

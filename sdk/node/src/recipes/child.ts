@@ -22,6 +22,8 @@ export interface Start {
   isDetached?: boolean;
   /** Whether it does one job, even if it has a channel for messages. */
   isScript?: boolean;
+  /** Whether it has the signal of a lock outside its flow, as when a shared queue starts it. */
+  mayBeForeign?: boolean;
   /** The id that Linux has given to a worker thread. */
   thread?: number;
 }
@@ -163,7 +165,7 @@ export class Child {
     });
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
       subscriptions.forEach((subscription) => subscription[Symbol.dispose]());
-      this.#owners.keys().forEach((jobs) => this.isWorkOf(jobs) && jobs.recordResult(code === 0, this.number));
+      this.#owners.keys().forEach((jobs) => this.isWorkOf(jobs) && jobs.siblings.recordResult(code === 0, this.number));
 
       // The workers of a pool also exit with 0 in the middle of a task.
       void ((code === 0 && !this.#isWorker) || this.cutShort());

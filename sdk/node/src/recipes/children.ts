@@ -84,12 +84,14 @@ function wrapMethods(): void {
     const mark = mayWork && options?.envPairs && process.platform === "linux" ? createMark() : undefined;
     const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
     void (this.pid && recordCommand(options.envPairs, this.pid));
-    const child = follow(new Child(this, starts++, { signals, mark, ...describe(options) }));
+    const inferred = findFlow().map((lock) => lock.jobs);
+    const mayBeForeign = declared.some((jobs) => !inferred.includes(jobs));
+    const child = follow(new Child(this, starts++, { signals, mark, mayBeForeign, ...describe(options) }));
     if (child.hasExited) {
-      findFlow().forEach((lock) => lock.jobs.recordResult(false));
+      inferred.forEach((jobs) => jobs.siblings.recordResult(false));
     } else {
       declared.forEach((jobs) => jobs.own(child));
-      findFlow().forEach((lock) => lock.jobs.own(child, false));
+      inferred.forEach((jobs) => jobs.own(child, false));
     }
 
     return result;

@@ -9,6 +9,7 @@ import { Environment } from "./environment.js";
 import { held } from "./held.js";
 import { Pending } from "./pending.js";
 import type { Position } from "./position.js";
+import { Siblings } from "./siblings.js";
 
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
@@ -16,6 +17,9 @@ export class Jobs {
   readonly key: string;
   readonly deadline: Deadline;
   readonly pending = new Pending();
+  readonly siblings = new Siblings(this);
+  /** Whether `withLock` or `runAsLeader` runs the work. Otherwise the client cannot see an exception. */
+  hasFunction = false;
   readonly #since = now();
   readonly #firstChild = countStarts();
   readonly #children = new Set<Child>();
@@ -27,10 +31,7 @@ export class Jobs {
   #isCutShort: boolean | undefined;
   #isCancelled = false;
   #isLosing = false;
-  /** Unknown for `release` and `await using`, which cannot see an exception. */
-  #outcome: "success" | "failure" | undefined;
-  /** After the failure of a command, the number of the next child. */
-  #firstAfterFailure = 0;
+  #hasFailed = false;
 
   /** @param isStop Returns whether the lock's signal has caused an error. */
   constructor(position: Position, readonly isStop: (error: unknown) => boolean) {
@@ -71,6 +72,10 @@ export class Jobs {
     return findChildren(this.#firstChild).some((child) => !this.#kept.has(child));
   }
 
+  get runningCommands(): Child[] {
+    return [...this.#children].filter((child) => child.isRunningCommand && child.isWorkOf(this));
+  }
+
   createVariables(): Record<string, string | undefined> {
     if (this.#isClosed) {
       throw new CoordinationError(`${this.key} is already released; read env before your function ends`);
@@ -104,13 +109,6 @@ export class Jobs {
     this.pending.changed.notify();
   }
 
-  /** Called when one of its commands has ended, or has failed to start. The success of a later one shows that the work has continued. */
-  recordResult(isSuccess: boolean, childNumber = countStarts()): void {
-    if (!isSuccess || childNumber >= this.#firstAfterFailure) {
-      this.#firstAfterFailure = isSuccess ? 0 : countStarts();
-    }
-  }
-
   /** Makes a child a job. */
   keep(child: Child): void {
     if (!this.#kept.has(child)) {
@@ -126,7 +124,7 @@ export class Jobs {
   /** Called before the lock's signal. If that cancels the work, a listener can stop a tracked child in any way, such as a message. */
   stop(isCancelled: boolean): void {
     this.#isCancelled = isCancelled;
-    this.#isCutShort = isCancelled || this.#outcome === "failure" || !this.isEmpty;
+    this.#isCutShort = isCancelled || this.#hasFailed || !this.isEmpty;
     this.deadline.beginWait();
     void (isCancelled && this.#kept.forEach((child) => child.cutShort()));
   }
@@ -153,15 +151,10 @@ export class Jobs {
     void (this.#isCutShort !== undefined && this.#environment?.stop(this.#isCutShort));
   }
 
-  /** Called when the holder's function has returned. */
-  succeed(): void {
-    this.#outcome ??= "success";
-  }
-
   /** Called when the holder's function has failed. Its commands keep the lock. */
   abandon(): void {
-    this.#outcome = "failure";
-    this.#findRunningCommands().forEach((child) => this.#awaitCommand(child));
+    this.#hasFailed = true;
+    this.siblings.keep();
   }
 
   /** Waits without a time limit, and warns after the stop timeout. */
@@ -173,8 +166,9 @@ export class Jobs {
     while (!this.isEmpty) {
       await this.pending.changed.until(isWorkOver);
 
-      // The code that awaits a job can track the next one.
+      // The code that awaits a job can start the next one.
       await setImmediate();
+      this.siblings.keepLater();
       if (!this.isEmpty && isWorkOver()) {
         // A terminated thread cannot exit until the command of its `execSync` has ended.
         const resume = this.#environment?.interrupt();
@@ -191,7 +185,8 @@ export class Jobs {
   async close(): Promise<void> {
     // A listener of the signal can begin the release before the others have run. Libraries such as execa kill a few microtasks later.
     await (this.#children.size > 0 ? setImmediate() : undefined);
-    this.#keepSiblings();
+    void (this.hasFunction || this.siblings.inferFailure());
+    this.siblings.keepLater();
     while (!this.isEmpty) {
       await this.untilEnded();
     }
@@ -200,7 +195,7 @@ export class Jobs {
     await (this.deadline.watches.length > 0 ? this.#settleProcesses() : undefined);
     held.delete(this);
     for (const child of this.#children) {
-      if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this) && (this.#outcome === "failure" || !child.isWorker)) {
+      if (child.isRunningCommand && !child.hasExited && child.isWorkOf(this) && (this.#hasFailed || !child.isWorker)) {
         this.#warn(`${child.name} continues without ${this.key}; pass it to track, or call its unref`);
       }
 
@@ -215,30 +210,11 @@ export class Jobs {
     this.pending.add(name, this.context.retaining(ended));
   }
 
-  /** The failure of one command has probably ended the work, as with `Promise.all`, while the program waited for others too. */
-  #keepSiblings(): void {
-    const awaited = this.#outcome ? [] : this.#findRunningCommands().filter((child) => child.isAwaited);
-    if (awaited.some((child) => child.number < this.#firstAfterFailure)) {
-      awaited.forEach((child) => this.#awaitCommand(child));
-    }
-  }
-
-  #findRunningCommands(): Child[] {
-    return [...this.#children].filter((child) => child.isRunningCommand && child.isWorkOf(this));
-  }
-
-  /** A possible service keeps the lock only for a while. */
-  #awaitCommand(child: Child): void {
-    const limitMs = child.mayBeService ? this.context.stopTimeoutMs : undefined;
-    const isOver = () => !this.#children.has(child) || !child.isRunningCommand;
-    this.addProcesses(child.name, this.pending.changed.until(isOver, undefined, limitMs));
-  }
-
   /** Only work that succeeds can leave a process running. It can also be the end of a pipeline, so the release waits for a while. */
   async #settleProcesses(): Promise<void> {
     const left = this.deadline.watches.filter((one) => one.isAwaited);
     const environment = this.#environment?.untilEnded();
-    if (this.#outcome === "failure" || this.#isCancelled) {
+    if (this.#hasFailed || this.#isCancelled) {
       left.forEach((one) => this.addProcesses("what its commands have left", one.stop()));
     } else if (left.length > 0) {
       const warning = `a process that a command has left in the background continues without ${this.key}`;

@@ -27,7 +27,7 @@ export interface LeaderOptions extends CampaignOptions {
 
 export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal | undefined): Promise<T> {
   const unsubscribe = onAbort(signal, () => lock.stop(signal!.reason));
-  lock.isScoped = true;
+  lock.isScoped = lock.jobs.hasFunction = true;
   try {
     if (lock.isLost) {
       throw lock.signal.reason;
@@ -113,7 +113,6 @@ async function finish<T>(lock: Lock, work: Work<T>): Promise<T> {
       throw new TypeError("the work is a generator, which would run after the release; return an array instead");
     }
 
-    lock.jobs.succeed();
     await lock.jobs.untilEnded();
     return result;
   } catch (error) {
