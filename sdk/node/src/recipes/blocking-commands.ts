@@ -4,11 +4,11 @@ import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
 import { recordCommand } from "./environment.js";
 import { findFlow } from "./flow.js";
-import { findRefusal } from "./refusal.js";
+import { findRefusal, recordFailure } from "./refusal.js";
 import { type Instructions, Watch } from "./watch.js";
 
 interface Binding {
-  spawn(options: { file: string; envPairs: string[] }): { status: number | null; error?: number };
+  spawn(options: { file: string; args: string[]; envPairs: string[] }): { status: number | null; error?: number };
 }
 
 /** Programs keep their own references to the functions of `node:child_process`, but all of those call this binding. */
@@ -22,7 +22,7 @@ export function observeBlockingCommands(): void {
 }
 
 function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]): ReturnType<Binding["spawn"]> {
-  const refusal = findRefusal(options.envPairs);
+  const refusal = findRefusal(options);
   if (refusal) {
     throw new LockLostError(refusal);
   }
@@ -46,7 +46,10 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
     instructions = { mark, isStopped: !!result?.error, leftAt: hasFailed ? readUptime() : undefined };
     const ended = watch.untilEnded();
     owners.forEach((jobs) => jobs.siblings.recordResult(!hasFailed));
-    owners.forEach((jobs) => hasFailed && jobs.addProcesses(`the descendants of ${options.file}`, ended));
+    for (const jobs of hasFailed ? owners : []) {
+      recordFailure(jobs, options.args);
+      jobs.addProcesses(`the descendants of ${options.file}`, ended);
+    }
   }
 }
 

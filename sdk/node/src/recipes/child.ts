@@ -5,6 +5,7 @@ import { findDescendants, type Process, readStatus, readUptime } from "../guard/
 import { after } from "../time.js";
 import { held } from "./held.js";
 import type { Jobs } from "./jobs.js";
+import { recordFailure } from "./refusal.js";
 import { findThreadCommands, mainProcesses, recordMainProcesses, THREAD_END_MS } from "./thread-commands.js";
 import { type Instructions, Watch } from "./watch.js";
 
@@ -165,7 +166,10 @@ export class Child {
     });
     this.#exited = new Promise((resolve) => handle.prependOnceListener("exit", (code) => {
       subscriptions.forEach((subscription) => subscription[Symbol.dispose]());
-      this.#owners.keys().forEach((jobs) => this.isWorkOf(jobs) && jobs.siblings.recordResult(code === 0, this.number));
+      for (const jobs of this.#owners.keys().filter((one) => this.isWorkOf(one))) {
+        jobs.siblings.recordResult(code === 0, this.number);
+        void (code === 0 || recordFailure(jobs, (handle as Partial<ChildProcess>).spawnargs));
+      }
 
       // The workers of a pool also exit with 0 in the middle of a task.
       void ((code === 0 && !this.#isWorker) || this.cutShort());

@@ -6,6 +6,7 @@ import type { Child } from "./child.js";
 import { countStarts, findChildren } from "./children.js";
 import { Deadline } from "./deadline.js";
 import { Environment } from "./environment.js";
+import { findWork } from "./flow.js";
 import { held } from "./held.js";
 import { Pending } from "./pending.js";
 import type { Position } from "./position.js";
@@ -53,9 +54,9 @@ export class Jobs {
     return this.#isClosed;
   }
 
-  /** Whether a new command in its flow is work. After the signal for a loss, it can be a cleanup, such as that of an address. */
+  /** Whether a new command in its flow is work. After the signal for a loss, one that starts outside its function is a cleanup. */
   get acceptsWork(): boolean {
-    return !this.#isClosed && !this.#isLosing;
+    return !this.#isClosed && (!this.#isLosing || (this.hasFunction && findWork().some((lock) => lock.jobs === this)));
   }
 
   /** It reads the clock. It is false again after the release. */

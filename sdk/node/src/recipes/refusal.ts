@@ -3,31 +3,46 @@ import type { ChildProcess } from "node:child_process";
 import { LockLostError } from "../errors.js";
 import { findNewMarks } from "../guard/marks.js";
 import { isLowered } from "./environment.js";
-import { findWork } from "./flow.js";
+import { findFlow, findWork } from "./flow.js";
 import type { Jobs } from "./jobs.js";
 
 const MISSING_FILE = "/coordination-client/refused";
 
 const warned = new WeakSet<Jobs>();
+const interrupted = new WeakMap<Jobs, Set<string>>();
+
+/** The options of a start, as Node passes them on. */
+export interface Command {
+  args?: string[];
+  envPairs?: string[];
+}
+
+/** Called when a command of a lock has failed. If a loss has caused that, a retry would repeat the command without the lock. */
+export function recordFailure(jobs: Jobs, args: string[] | undefined): void {
+  if (args && jobs.isLost) {
+    interrupted.set(jobs, (interrupted.get(jobs) ?? new Set<string>()).add(args.join("\0")));
+  }
+}
 
 /**
  * Returns why a command must not start. A process that has a lock's `env` itself can still clean up.
  * @param declared The locks whose signals it has.
  */
-export function findRefusal(variables: string[] | undefined, declared: Jobs[] = []): string | undefined {
-  if (findNewMarks(variables).values().some(isLowered)) {
+export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []): string | undefined {
+  if (findNewMarks(envPairs).values().some(isLowered)) {
     return "the command has not started, because its env belongs to a lock whose work must stop";
   }
 
-  // A former leader must often undo something, such as its address.
-  const locks = findWork().map((lock) => lock.jobs).filter((jobs) => jobs.key.startsWith("locks/"));
-  const lost = [...declared, ...locks].find((jobs) => jobs.isLost);
+  // After `campaign` or a plain `lock`, the same code also cleans up, for example by removing an address.
+  const scopes = findWork().map((lock) => lock.jobs).filter((jobs) => jobs.hasFunction || jobs.key.startsWith("locks/"));
+  const repeated = findFlow().map((lock) => lock.jobs).filter((jobs) => args && interrupted.get(jobs)?.has(args.join("\0")));
+  const lost = [...declared, ...scopes, ...repeated].find((jobs) => jobs.isLost);
   if (!lost) {
     return undefined;
   }
 
   // The caller of `withLock` sees only the loss.
-  const refusal = `the command has not started, because ${lost.key} is lost; clean up in onLost, or after the release`;
+  const refusal = `the command has not started, because ${lost.key} is lost; clean up in a listener of its signal, or after the release`;
   if (!warned.has(lost)) {
     warned.add(lost);
     queueMicrotask(() => lost.context.warn(refusal));

@@ -38,4 +38,53 @@ await runCase({
     await Promise.all([next, foreign.end()]);
     await neighbour.release();
   },
+
+  /** The function of a former leader starts no command. A listener of its signal can clean up. */
+  async deposed() {
+    const [resign, cleanup] = [new AbortController(), connected()];
+    let results;
+    await client.runAsLeader(name, async (leadership) => {
+      leadership.signal.addEventListener("abort", () => exec(script()));
+      await Promise.all([stopped(leadership), remove(leadership)]);
+      results = await Promise.allSettled([command("true"), Promise.try(() => execSync("true"))]);
+      resign.abort();
+    }, resign);
+    ok(results.every(({ reason }) => reason instanceof LockLostError));
+    equal(await other.leader(name), null);
+    ok(!(await cleanup).readableEnded);
+    await once((await cleanup).end(), "close");
+  },
+
+  /** A leader's function is signalled before its lease can end. A command that it then starts is still work. */
+  async margin() {
+    const [own, resign] = [new Client({ endpoints, ttlMs: 5000, onWarning() {} }), new AbortController()];
+    let failure;
+    await own.runAsLeader(name, async (leadership) => {
+      while (!leadership.signal.aborted) {
+        // Without renewals, the lease runs down to the margin.
+        const blockedMs = Math.max(0, leadership.remainingMs - 900);
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockedMs);
+        await new Promise((resolve) => setTimeout(resolve));
+      }
+
+      failure = await Promise.try(() => execSync("sleep 30")).catch((error) => error);
+      resign.abort();
+    }, resign);
+    ok(failure.signal === "SIGTERM" || failure instanceof LockLostError);
+    await own.close();
+  },
+
+  /** After a plain `lock`, a retry does not repeat the command that a loss has ended. A cleanup starts. */
+  async retried() {
+    const lock = await client.lock(name);
+    await Promise.all([rejects(command(script())), connected().then(() => remove(lock))]);
+    await rejects(command(script()), LockLostError);
+    equal((await command("echo cleaned")).stdout, "cleaned\n");
+    await lock.release();
+
+    const brief = await client.lock(name, { ttlMs: 3000 });
+    await rejects(Promise.try(() => execSync("sleep 30")), { signal: "SIGTERM" });
+    await rejects(Promise.try(() => execSync("sleep 30")), LockLostError);
+    await brief.release();
+  },
 });

@@ -7,7 +7,9 @@ import { createRequire, syncBuiltinESMExports } from "node:module";
 import os, { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { Client, isLockLost, LockLostError } from "coordination-client";
-import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, warnings } from "./cases.mjs";
+import {
+  client, connected, endpoints, name, other, remove, runCase, runProgram, script, server, stopped, using, warnings,
+} from "./cases.mjs";
 import { assertCleans, cleaning, outside, run, startHolder, startThread, WORKER } from "./processes.mjs";
 
 const load = (file) => createRequire(import.meta.url)(`./node_modules/coordination-client/dist/guard/${file}.js`);
@@ -50,7 +52,7 @@ await runCase({
     await lock.release();
   },
 
-  /** At a loss, a command gets SIGKILL, and the next one does not start. A listener can clean up, and so can a leader. */
+  /** At a loss, a command gets SIGKILL, and the next one does not start. A listener can clean up, as can the code after `campaign`. */
   async stubborn() {
     const cleanups = [];
     const clean = async () => (exec(script()), cleanups.push(await connected()));
@@ -64,11 +66,10 @@ await runCase({
       await failed;
     }), (error) => error.name === "LockLostError" && /Command failed/.test(error.cause.message));
 
-    const resign = new AbortController();
-    await client.runAsLeader(name, async (leadership) => {
+    await using(await client.campaign(name, "me"), async (leadership) => {
       await Promise.all([stopped(leadership), remove(leadership)]);
-      await clean().finally(() => resign.abort());
-    }, resign);
+      await clean();
+    });
     equal(cleanups.filter((one) => !one.readableEnded).length, 2);
     await Promise.all(cleanups.map((one) => once(one.end(), "close")));
   },
