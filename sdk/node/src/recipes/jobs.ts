@@ -12,6 +12,9 @@ import { Pending } from "./pending.js";
 import type { Position } from "./position.js";
 import { Siblings } from "./siblings.js";
 
+/** Without a function, a release waits only this long for background processes. Programs of release 0.3 start services in this way. */
+const PIPELINE_MS = 1000;
+
 /** The work that keeps a lock beyond its holder's function: what the holder tracks, and its children that were cut short. */
 export class Jobs {
   readonly context: Context;
@@ -206,6 +209,12 @@ export class Jobs {
     this.deadline.watches.forEach((watch) => watch.removeLock(this.deadline));
   }
 
+  /** Called at an exit. Without a function, that can be the normal end of a script that has started a service. */
+  spareBackground(): void {
+    const isSpared = !this.hasFunction && !this.isLost;
+    this.deadline.watches.forEach((watch) => isSpared && watch.isBackground && watch.removeLock(this.deadline));
+  }
+
   /** Keeps the lock, and this process, until some processes have ended. */
   addProcesses(name: string, ended: Promise<unknown>): void {
     this.pending.add(name, this.context.retaining(ended));
@@ -215,11 +224,12 @@ export class Jobs {
   async #settleProcesses(): Promise<void> {
     const left = this.deadline.watches.filter((one) => one.isAwaited);
     const environment = this.#environment?.untilEnded();
-    if (this.#hasFailed || this.#isCancelled) {
+    if (this.hasFunction && (this.#hasFailed || this.#isCancelled)) {
       left.forEach((one) => this.addProcesses("what its commands have left", one.stop()));
     } else if (left.length > 0) {
       const warning = `a process that a command has left in the background continues without ${this.key}`;
-      const wait = within(this.context.stopTimeoutMs, Promise.all(left.map((one) => one.untilEnded())));
+      const limitMs = Math.min(this.context.stopTimeoutMs, this.hasFunction ? Infinity : PIPELINE_MS);
+      const wait = within(limitMs, Promise.all(left.map((one) => one.untilEnded())));
       this.addProcesses("what its commands have left", wait.then((hasEnded) => hasEnded || this.#warn(warning)));
     }
 

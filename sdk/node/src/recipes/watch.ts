@@ -30,6 +30,12 @@ export class Watch {
     return this.#ended !== undefined;
   }
 
+  /** Whether a successful command has left its processes. */
+  get isBackground(): boolean {
+    const instructions = this.isAwaited ? this.instruct() : undefined;
+    return instructions !== undefined && instructions.leftAt === undefined && !instructions.isEnvironment;
+  }
+
   removeLock(deadline: Deadline): void {
     this.setLocks(this.#deadlines.filter((one) => one !== deadline));
   }
