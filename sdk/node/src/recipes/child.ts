@@ -23,8 +23,6 @@ export interface Start {
   isDetached?: boolean;
   /** Whether it does one job, even if it has a channel for messages. */
   isScript?: boolean;
-  /** Whether it has the signal of a lock outside its flow, as when a shared queue starts it. */
-  mayBeForeign?: boolean;
   /** The id that Linux has given to a worker thread. */
   thread?: number;
 }
@@ -88,6 +86,11 @@ export class Child {
   /** Whether the program listens for its end. The other two listeners are those of `followExit`. */
   get isAwaited(): boolean {
     return this.handle.listenerCount("exit") + this.handle.listenerCount("close") > (this.hasExited ? 1 : 2);
+  }
+
+  /** Whether `exec`, `execFile` or execa has started it, to return its output. */
+  get isCall(): boolean {
+    return this.start.isScript === true || this.handle.listeners("close").some((listener) => listener.name === "exithandler");
   }
 
   get isWorker(): boolean {

@@ -10,7 +10,7 @@ import { findSources } from "../signals.js";
 import { observeBlockingCommands } from "./blocking-commands.js";
 import { Child, type Start } from "./child.js";
 import { recordCommand } from "./environment.js";
-import { findFlow } from "./flow.js";
+import { findFlow, findInferredOwners } from "./flow.js";
 import { held } from "./held.js";
 import type { Jobs } from "./jobs.js";
 import { type Command, findRefusal, refuse } from "./refusal.js";
@@ -83,9 +83,8 @@ function wrapMethods(): void {
     const mark = mayWork && options?.envPairs && process.platform === "linux" ? createMark() : undefined;
     const result = spawn.call(this, mark ? { ...options, envPairs: [...options.envPairs!, `${mark}=1`] } : options);
     void (this.pid && recordCommand(options.envPairs, this.pid));
-    const inferred = findFlow().map((lock) => lock.jobs);
-    const mayBeForeign = declared.some((jobs) => !inferred.includes(jobs));
-    const child = follow(new Child(this, starts++, { signals, mark, mayBeForeign, ...describe(options) }));
+    const inferred = findInferredOwners(declared);
+    const child = follow(new Child(this, starts++, { signals, mark, ...describe(options) }));
     if (child.hasExited) {
       inferred.forEach((jobs) => jobs.siblings.recordResult(false));
     } else {

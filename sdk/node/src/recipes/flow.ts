@@ -2,6 +2,7 @@
 // that it calls or starts. Its children belong to its locks. A waiter publishes the locks of its flow, so that the doctor can find
 // deadlocks.
 import { AsyncLocalStorage } from "node:async_hooks";
+import type { Jobs } from "./jobs.js";
 import type { Lock } from "./lock.js";
 
 const HOLDS_MAX = 8;
@@ -47,6 +48,16 @@ export function expectInFlow(acquisition: Promise<Lock | null>): Promise<Lock | 
 /** Returns the locks that own the caller's commands. Some can have ended. */
 export function findFlow(): Lock[] {
   return [...(flow.getStore() ?? []), ...(results.getStore() ?? []).flatMap(({ lock }) => (lock?.isScoped === false ? lock : []))];
+}
+
+/**
+ * Returns the locks that own a new command through its flow. The signal of a lock from another flow shows that a shared queue has passed
+ * on the wrong context. A leadership's signal proves nothing, because it is often used in the whole program.
+ * @param declared The locks whose signals it has.
+ */
+export function findInferredOwners(declared: Jobs[]): Jobs[] {
+  const inferred = findFlow().map((lock) => lock.jobs);
+  return declared.some((jobs) => !jobs.isLeadership && !inferred.includes(jobs)) ? [] : inferred;
 }
 
 /** Returns the locks in whose scope the caller is. A listener is in none. */

@@ -45,6 +45,15 @@ export class Jobs {
     held.add(this);
   }
 
+  /** The key of the lock or election, without the holder's id. */
+  get name(): string {
+    return this.key.slice(0, this.key.lastIndexOf("/"));
+  }
+
+  get isLeadership(): boolean {
+    return !this.key.startsWith("locks/");
+  }
+
   get ageMs(): number {
     return now() - this.#since;
   }

@@ -3,7 +3,8 @@ import type { ChildProcess } from "node:child_process";
 import { LockLostError } from "../errors.js";
 import { findNewMarks } from "../guard/marks.js";
 import { isLowered } from "./environment.js";
-import { findFlow, findWork } from "./flow.js";
+import { findInferredOwners, findWork } from "./flow.js";
+import { held } from "./held.js";
 import type { Jobs } from "./jobs.js";
 
 const MISSING_FILE = "/coordination-client/refused";
@@ -34,8 +35,9 @@ export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []):
   }
 
   // After `campaign` or a plain `lock`, the same code also cleans up, for example by removing an address.
-  const scopes = findWork().map((lock) => lock.jobs).filter((jobs) => jobs.hasFunction || jobs.key.startsWith("locks/"));
-  const repeated = findFlow().map((lock) => lock.jobs).filter((jobs) => args && interrupted.get(jobs)?.has(args.join("\0")));
+  const inferred = findInferredOwners(declared);
+  const scopes = inferred.filter((jobs) => (jobs.hasFunction || !jobs.isLeadership) && findWork().some((lock) => lock.jobs === jobs));
+  const repeated = inferred.filter((jobs) => args && interrupted.get(jobs)?.has(args.join("\0")) && !isHeldAgain(jobs));
   const lost = [...declared, ...scopes, ...repeated].find((jobs) => jobs.isLost);
   if (!lost) {
     return undefined;
@@ -59,4 +61,9 @@ export function refuse<T>(child: ChildProcess, message: string, start: (file: st
     Object.assign(Object.setPrototypeOf(error, LockLostError.prototype), { name: refusal.name, message, stack: refusal.stack });
   });
   return start(MISSING_FILE);
+}
+
+/** A timer keeps the context of the first acquisition. */
+function isHeldAgain(lost: Jobs): boolean {
+  return held.values().some((jobs) => jobs.name === lost.name && !jobs.isLost);
 }

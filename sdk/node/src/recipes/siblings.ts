@@ -29,10 +29,9 @@ export class Siblings {
     this.#findCommands().forEach((child) => this.#await(child));
   }
 
-  /** A branch can start its next command. A busy queue would keep the lock for ever with those of other locks. */
+  /** A branch can start its next command. */
   keepLater(): void {
-    const isNew = (child: Child) => !this.#kept!.has(child) && !child.start.mayBeForeign;
-    void (this.#kept && this.#findCommands().filter(isNew).forEach((child) => this.#await(child)));
+    void (this.#kept && this.#findCommands().forEach((child) => this.#kept!.has(child) || this.#await(child)));
   }
 
   /** Programs of release 0.3 have no function, and can start a server under a lock. */
@@ -45,7 +44,7 @@ export class Siblings {
     const { jobs } = this;
     const isOver = () => !child.isRunningCommand || !child.isWorkOf(jobs);
     this.#kept!.add(child);
-    const limitMs = child.mayBeService ? jobs.context.stopTimeoutMs : undefined;
+    const limitMs = child.mayBeService || !(jobs.hasFunction || child.isCall) ? jobs.context.stopTimeoutMs : undefined;
     jobs.addProcesses(child.name, jobs.pending.changed.until(isOver, undefined, limitMs));
   }
 }

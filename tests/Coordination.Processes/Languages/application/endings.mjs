@@ -1,11 +1,12 @@
 // What the commands of a lock in Node may do after a failure, a loss or a release.
 import { equal, ok, rejects } from "node:assert/strict";
-import { exec, execSync } from "node:child_process";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { exec, execFile, execSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
 import { Client, LockLostError } from "coordination-client";
 import {
-  assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, stopped, using,
+  assertHeldUntil, client, connected, endpoints, name, other, remove, runCase, runProgram, script, stopped, using, warnings,
 } from "./cases.mjs";
 import { outside } from "./processes.mjs";
 
@@ -74,18 +75,49 @@ await runCase({
     await own.close();
   },
 
-  /** After a plain `lock`, a retry does not repeat the command that a loss has ended. A cleanup starts. */
+  /** After a plain `lock`, a retry does not repeat the command that a loss has ended. A cleanup starts, and so does a new holder. */
   async retried() {
     const lock = await client.lock(name);
     await Promise.all([rejects(command(script())), connected().then(() => remove(lock))]);
     await rejects(command(script()), LockLostError);
     equal((await command("echo cleaned")).stdout, "cleaned\n");
-    await lock.release();
+    const asTimer = AsyncLocalStorage.snapshot();
+    const again = await client.lock(name);
+    await Promise.all([asTimer(command, script()), connected().then((connection) => connection.end())]);
+    await Promise.all([lock.release(), again.release()]);
 
     const brief = await client.lock(name, { ttlMs: 3000 });
     await rejects(Promise.try(() => execSync("sleep 30")), { signal: "SIGTERM" });
     await rejects(Promise.try(() => execSync("sleep 30")), LockLostError);
     await brief.release();
+  },
+
+  /** A shared queue starts a command inside the wrong lock. Its signal shows the right one, but that of a leadership does not. */
+  async shared() {
+    const [right, leadership] = [await outside(() => client.lock(`${name}-right`)), await client.campaign(name, "me")];
+    let calls, connections;
+    await rejects(client.withLock(name, async (wrong) => {
+      calls = [command(script(), { signal: right.signal })];
+      connections = [await connected()];
+      const own = command(script(), { signal: leadership.signal });
+      await Promise.all([rejects(own), connected().then(() => remove(wrong))]);
+      calls.push(command(script(), { signal: right.signal }));
+      connections.push(await connected());
+    }), LockLostError);
+    equal(connections.filter((one) => !one.readableEnded).length, 2);
+    await Promise.all([...calls, ...connections.map((one) => one.end())]);
+    await Promise.all([right.release(), leadership.release()]);
+  },
+
+  /** A program of release 0.3 has a helper process when a command fails. That delays its release only for a while. */
+  async tunnel() {
+    const lock = await client.lock(name);
+    spawn(script(), { shell: true }).on("exit", () => {});
+    const tunnel = await connected();
+    await rejects(command("exit 1"));
+    await lock.release();
+    ok(warnings.some((warning) => warning.includes("continues without")));
+    await once(tunnel.end(), "close");
   },
 
   /** A script of release 0.3 starts a service under a plain lock. The service survives each orderly end, and does not delay it. */
