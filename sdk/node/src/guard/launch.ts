@@ -57,8 +57,8 @@ function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
   try {
     witness.unref();
 
-    // An upgrade can have deleted the file.
-    const node = existsSync(process.execPath) ? process.execPath : "/proc/self/exe";
+    // An upgrade can have deleted the file. Node's permission model can refuse the question.
+    const node = attempt(() => existsSync(process.execPath)) === false ? "/proc/self/exe" : process.execPath;
     const status = JSON.stringify(readStatus(process.pid) ?? {});
     const guard = spawn(node, ["-e", PROGRAM, `${process.pid}`, status, witness.pid ? "witness" : ""], {
       ...createOptions(), detached: true, stdio: ["pipe", "pipe", "ignore", witness.pid ? witness.stdin : "ignore"],

@@ -4,7 +4,7 @@ import { isPlainNode } from "../runtime.js";
 import { after } from "../time.js";
 import { type Connection, launchInside, launchProcess } from "./launch.js";
 import type { Order, Report } from "./order.js";
-import { attempt } from "./processes.js";
+import { attempt, readStatus } from "./processes.js";
 
 const IDLE_MS = 60_000;
 
@@ -44,10 +44,15 @@ function onReport(report: Report): void {
 }
 
 function connect(mayLaunch: boolean): Connection {
+  const { warn } = orders.values().next().value!;
+  if (!readStatus(process.pid)) {
+    const remedy = "with --permission, add --allow-fs-read=/proc";
+    queueMicrotask(() => warn(`commands can outlive their lock, because /proc is not readable; ${remedy}`));
+  }
+
   const isPossible = attempt(isPlainNode);
   const own = mayLaunch && isPossible ? launchProcess(onReport, (hasWorked) => own === connection && replace(hasWorked)) : undefined;
   if (!own && isPossible) {
-    const { warn } = orders.values().next().value!;
     queueMicrotask(() => warn("the guard process has failed to start, so commands can outlive a crash of this process"));
   }
 

@@ -120,6 +120,21 @@ await runCase({
     await once(tunnel.end(), "close");
   },
 
+  /** Under Node's permission model, the guard needs only /proc. Without that, a warning names the flag. */
+  async permissions() {
+    const start = (index, work, ...flags) => promisify(execFile)(process.execPath, [
+      "--permission", "--allow-net", "--allow-child-process", `--allow-fs-read=${process.cwd()}`, ...flags, "-e", `
+      const { exec } = require("node:child_process");
+      const client = new (require("coordination-client").Client)({ endpoints: "${endpoints}" });
+      client.withLock("${name}-${index}", () => new Promise((resolve) => { ${work} })).then(() => client.close());`,
+    ]);
+    ok((await start(0, 'exec("true", resolve)')).stderr.includes("add --allow-fs-read=/proc"));
+
+    const crash = `exec(${JSON.stringify(script())}); process.stdin.once("data", () => process.kill(process.pid, 9))`;
+    const call = start(1, crash, "--allow-fs-read=/proc");
+    await Promise.all([once(await connected(), "close"), rejects(call), call.child.stdin.write("crash")]);
+  },
+
   /** A script of release 0.3 starts a service under a plain lock. The service survives each orderly end, and does not delay it. */
   async deployed() {
     const ends = ["await lock.release()", "await client.close()", "process.exit()", "await client.close(); process.exit()"];
