@@ -1,5 +1,4 @@
 // The commands of `execSync` and `spawnSync`. They block the renewals, so only the guard can end them in time.
-import { LockLostError } from "../errors.js";
 import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
 import { recordCommand } from "./environment.js";
@@ -24,7 +23,7 @@ export function observeBlockingCommands(): void {
 function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]): ReturnType<Binding["spawn"]> {
   const refusal = findRefusal(options);
   if (refusal) {
-    throw new LockLostError(refusal);
+    throw refusal;
   }
 
   recordCommand(options.envPairs);

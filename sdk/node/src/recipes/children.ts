@@ -13,7 +13,7 @@ import { recordCommand } from "./environment.js";
 import { findFlow, findInferredOwners } from "./flow.js";
 import { held } from "./held.js";
 import type { Jobs } from "./jobs.js";
-import { type Command, findRefusal, refuse } from "./refusal.js";
+import { type Command, findAbort, findRefusal, refuse } from "./refusal.js";
 import { recordMainProcesses } from "./thread-commands.js";
 
 /** Node's `spawn`, and all functions that use it, call this method with their options. */
@@ -74,7 +74,7 @@ function wrapMethods(): void {
     // Libraries pass their own options on, such as the `cancelSignal` of execa.
     const signals = Object.values(options ?? {}).filter((value) => value instanceof AbortSignal);
     const declared = signals.flatMap(findSources).flatMap((signal) => signalOwners.get(signal) ?? []);
-    const refusal = findRefusal(options ?? {}, declared);
+    const refusal = findRefusal(options ?? {}, declared) ?? findAbort(signals, declared);
     if (refusal) {
       return refuse(this, refusal, (file) => spawn.call(this, { ...options, file }));
     }

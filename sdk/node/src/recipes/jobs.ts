@@ -31,6 +31,7 @@ export class Jobs {
   readonly #kept = new Set<Child>();
   #environment: Environment | undefined;
   #isClosed = false;
+  #closedAt = -Infinity;
   /** Set at the lock's signal. */
   #isCutShort: boolean | undefined;
   #isCancelled = false;
@@ -74,6 +75,11 @@ export class Jobs {
   /** It reads the clock. It is false again after the release. */
   get isLost(): boolean {
     return !this.#isClosed && this.deadline.hasPassed;
+  }
+
+  /** Other branches of its function can still run then. Timers and pools keep its context for ever, so this has a time limit. */
+  get hasJustEndedByLoss(): boolean {
+    return this.deadline.position.loss !== undefined && now() < this.#closedAt + this.context.stopTimeoutMs;
   }
 
   get hasEnvironment(): boolean {
@@ -204,7 +210,7 @@ export class Jobs {
       await this.untilEnded();
     }
 
-    this.#isClosed = true;
+    [this.#isClosed, this.#closedAt] = [true, now()];
     await (this.deadline.watches.length > 0 ? this.#settleProcesses() : undefined);
     held.delete(this);
     for (const child of this.#children) {

@@ -1,6 +1,6 @@
-// A command whose lock is lost does not start. Even a short one could change what the next holder works on.
+// A command whose lock is lost or released does not start. Even a short one could change what the next holder works on.
 import type { ChildProcess } from "node:child_process";
-import { LockLostError } from "../errors.js";
+import { CoordinationError, LockLostError } from "../errors.js";
 import { findNewMarks } from "../guard/marks.js";
 import { isLowered } from "./environment.js";
 import { findInferredOwners, findWork } from "./flow.js";
@@ -29,16 +29,16 @@ export function recordFailure(jobs: Jobs, args: string[] | undefined): void {
  * Returns why a command must not start. A process that has a lock's `env` itself can still clean up.
  * @param declared The locks whose signals it has.
  */
-export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []): string | undefined {
+export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []): Error | undefined {
   if (findNewMarks(envPairs).values().some(isLowered)) {
-    return "the command has not started, because its env belongs to a lock whose work must stop";
+    return new LockLostError("the command has not started, because its env belongs to a lock whose work must stop");
   }
 
-  // After `campaign` or a plain `lock`, the same code also cleans up, for example by removing an address.
-  const inferred = findInferredOwners(declared);
-  const scopes = inferred.filter((jobs) => (jobs.hasFunction || !jobs.isLeadership) && findWork().some((lock) => lock.jobs === jobs));
-  const repeated = inferred.filter((jobs) => args && interrupted.get(jobs)?.has(args.join("\0")) && !isHeldAgain(jobs));
-  const lost = [...declared, ...scopes, ...repeated].find((jobs) => jobs.isLost);
+  // Without a function, the same code also cleans up, for example by removing an address.
+  const isRefused = (jobs: Jobs) => (jobs.hasFunction
+    ? (jobs.isLost || (jobs.hasJustEndedByLoss && !isHeldAgain(jobs))) && findWork().some((lock) => lock.jobs === jobs)
+    : jobs.isLost && args !== undefined && interrupted.get(jobs)?.has(args.join("\0")) && !isHeldAgain(jobs));
+  const lost = declared.find((jobs) => jobs.isLost) ?? findInferredOwners(declared).find(isRefused);
   if (!lost) {
     return undefined;
   }
@@ -50,15 +50,25 @@ export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []):
     queueMicrotask(() => lost.context.warn(refusal));
   }
 
-  return refusal;
+  return new LockLostError(refusal);
+}
+
+/**
+ * Returns Node's error for a lock's signal that has aborted. Node itself would start the command, and then end only its shell.
+ * `AbortSignal.any` keeps only the reason of an aborted signal.
+ */
+export function findAbort(signals: AbortSignal[], declared: Jobs[]): Error | undefined {
+  const signal = signals.find((one) => one.aborted && (declared.length > 0 || one.reason instanceof CoordinationError));
+  const fields = { name: "AbortError", code: "ABORT_ERR" };
+  return signal && Object.assign(new Error("The operation was aborted", { cause: signal.reason }), fields);
 }
 
 /** Lets a start fail as if its program were missing, because code with callbacks expects no exception. */
-export function refuse<T>(child: ChildProcess, message: string, start: (file: string) => T): T {
+export function refuse<T>(child: ChildProcess, refusal: Error, start: (file: string) => T): T {
   child.prependOnceListener("error", (error) => {
     ["code", "errno", "syscall", "path"].forEach((name) => Reflect.deleteProperty(error, name));
-    const refusal = new LockLostError(message);
-    Object.assign(Object.setPrototypeOf(error, LockLostError.prototype), { name: refusal.name, message, stack: refusal.stack });
+    const { name, message, stack, cause } = refusal;
+    Object.assign(Object.setPrototypeOf(error, Object.getPrototypeOf(refusal)), refusal, { name, message, stack }, cause && { cause });
   });
   return start(MISSING_FILE);
 }

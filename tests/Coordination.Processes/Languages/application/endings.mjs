@@ -92,6 +92,25 @@ await runCase({
     await brief.release();
   },
 
+  /** A branch starts its command after the function has ended. A block of release 0.3 can clean up after a loss. */
+  async stragglers() {
+    const { signal } = await client.withLock(name, (lock) => lock);
+    for (const one of [signal, AbortSignal.any([signal])]) {
+      const call = command(script(), { signal: one });
+      equal(call.child.pid, undefined);
+      await rejects(call, { name: "AbortError", code: "ABORT_ERR", cause: signal.reason });
+    }
+
+    const patient = new Client({ endpoints, stopTimeoutMs: 600_000, onWarning() {} });
+    let asBranch;
+    const lose = (lock) => ((asBranch = AsyncLocalStorage.snapshot()), Promise.all([stopped(lock), remove(lock)]));
+    await rejects(patient.withLock(name, lose), LockLostError);
+    await Promise.all([rejects(asBranch(command, "true"), LockLostError), command("true")]);
+    await patient.withLock(name, () => asBranch(command, "true"));
+    await using(await patient.lock(name), (lock) => lose(lock).then(() => command("true")));
+    await patient.close();
+  },
+
   /** A shared queue starts a command inside the wrong lock. Its signal shows the right one, but that of a leadership does not. */
   async shared() {
     const [right, leadership] = [await outside(() => client.lock(`${name}-right`)), await client.campaign(name, "me")];
