@@ -42,12 +42,13 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
   } finally {
     // A timeout ends only the command itself.
     const hasFailed = result?.status !== 0 || !!result.error;
-    instructions = { mark, isStopped: !!result?.error, leftAt: hasFailed ? readUptime() : undefined };
+    const isCutShort = hasFailed && (!result?.status || !!result.error || owners.some((jobs) => jobs.hasFunction));
+    instructions = { mark, isStopped: !!result?.error, leftAt: isCutShort ? readUptime() : undefined };
     const ended = watch.untilEnded();
     owners.forEach((jobs) => jobs.siblings.recordResult(!hasFailed));
     for (const jobs of hasFailed ? owners : []) {
       recordFailure(jobs, options.args);
-      jobs.addProcesses(`the descendants of ${options.file}`, ended);
+      void (isCutShort && jobs.addProcesses(`the descendants of ${options.file}`, ended));
     }
   }
 }

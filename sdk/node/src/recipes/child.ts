@@ -88,11 +88,6 @@ export class Child {
     return this.handle.listenerCount("exit") + this.handle.listenerCount("close") > (this.hasExited ? 1 : 2);
   }
 
-  /** Whether `exec`, `execFile` or execa has started it, to return its output. */
-  get isCall(): boolean {
-    return this.start.isScript === true || this.handle.listeners("close").some((listener) => listener.name === "exithandler");
-  }
-
   get isWorker(): boolean {
     return this.#isWorker;
   }
@@ -174,8 +169,9 @@ export class Child {
         void (code === 0 || recordFailure(jobs, (handle as Partial<ChildProcess>).spawnargs));
       }
 
-      // The workers of a pool also exit with 0 in the middle of a task.
-      void ((code === 0 && !this.#isWorker) || this.cutShort());
+      // The workers of a pool also exit with 0 in the middle of a task. A script of release 0.3 can start a service, and then fail.
+      const isFailure = code !== 0 && (code === null || this.#owners.keys().some((jobs) => jobs.hasFunction || jobs.isKept(this)));
+      void ((isFailure || this.#isWorker) && this.cutShort());
       void (pid ? mainProcesses.delete(pid) : after(THREAD_END_MS, recordMainProcesses));
       this.#gone = this.#followDescendants();
       onExit();

@@ -128,6 +128,10 @@ export class Jobs {
     this.pending.changed.notify();
   }
 
+  isKept(child: Child): boolean {
+    return this.#kept.has(child);
+  }
+
   /** Makes a child a job. */
   keep(child: Child): void {
     if (!this.#kept.has(child)) {

@@ -39,12 +39,12 @@ export class Siblings {
     return this.jobs.runningCommands.filter((child) => this.jobs.hasFunction || child.isAwaited);
   }
 
-  /** A possible service keeps the lock only for a while. */
+  /** A possible service keeps the lock only for a while, and so does each command if the failure is only inferred. */
   #await(child: Child): void {
     const { jobs } = this;
     const isOver = () => !child.isRunningCommand || !child.isWorkOf(jobs);
     this.#kept!.add(child);
-    const limitMs = child.mayBeService || !(jobs.hasFunction || child.isCall) ? jobs.context.stopTimeoutMs : undefined;
+    const limitMs = child.mayBeService || !jobs.hasFunction ? jobs.context.stopTimeoutMs : undefined;
     jobs.addProcesses(child.name, jobs.pending.changed.until(isOver, undefined, limitMs));
   }
 }

@@ -343,12 +343,13 @@ await runCase({
   /** A block ends with the failure of one command, while another runs. A service that starts after a failure does not keep the lock. */
   async siblings() {
     const [command, failure] = [promisify(exec), Promise.withResolvers()];
+    const patient = new Client({ endpoints, stopTimeoutMs: 600_000, onWarning() {} });
     const work = async () => {
       const running = command(script());
       const connection = await connected();
       await Promise.all([running, command("exit 1").finally(() => failure.resolve(connection))]).finally(() => other.holder(name));
     };
-    const [call, connection] = [using(await client.lock(name), work).catch(() => {}), await failure.promise];
+    const [call, connection] = [using(await patient.lock(name), work).catch(() => {}), await failure.promise];
     await assertHeldUntil(call, () => connection.end());
 
     const missing = () => Promise.all([command(script()), once(spawn("/missing"), "exit")]);
@@ -358,7 +359,7 @@ await runCase({
       return Promise.all([running, command("exit 1")]).finally(() => (good.child.stdin.end("\n"), good));
     };
     for (const start of [missing, blocking, mixed]) {
-      const [failed, left] = [client.lock(name).then((lock) => using(lock, start)).catch(() => {}), await connected()];
+      const [failed, left] = [patient.lock(name).then((lock) => using(lock, start)).catch(() => {}), await connected()];
       await assertHeldUntil(failed, () => left.end());
     }
 
@@ -368,12 +369,14 @@ await runCase({
     const afterRetry = () => start().finally(() => tolerate().then(() => command("true")));
     const unawaited = () => (spawn(script(), { shell: true }), connected()).finally(tolerate);
     for (const service of [
-      await using(await client.lock(name), afterFailure), await using(await client.lock(name), afterRetry),
-      await using(await client.lock(name), unawaited), await client.withLock(name, () => start().finally(tolerate)),
+      await using(await patient.lock(name), afterFailure), await using(await patient.lock(name), afterRetry),
+      await using(await patient.lock(name), unawaited), await patient.withLock(name, () => start().finally(tolerate)),
     ]) {
       ok(!service.readableEnded);
       await once(service.end(), "close");
     }
+
+    await patient.close();
   },
 
   /** The lock neither waits for these processes, nor signals them. */

@@ -1,7 +1,7 @@
 // What the commands of a lock in Node may do after a failure, a loss or a release.
 import { equal, ok, rejects } from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
-import { exec, execFile, execSync, spawn } from "node:child_process";
+import { exec, execFile, execSync } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
 import { Client, LockLostError } from "coordination-client";
@@ -15,7 +15,8 @@ const command = promisify(exec);
 await runCase({
   /** After a failure, a branch of the work starts its next command. A shared queue starts one for another lock. */
   async branches() {
-    for (const hold of [(work) => client.withLock(name, work), async (work) => using(await client.lock(name), work)]) {
+    const patient = new Client({ endpoints, stopTimeoutMs: 600_000 });
+    for (const hold of [(work) => client.withLock(name, work), async (work) => using(await patient.lock(name), work)]) {
       const failure = Promise.withResolvers();
       const call = hold(async () => {
         const [branch, first] = [command(script()).then(() => command(script())), await connected()];
@@ -37,7 +38,7 @@ await runCase({
     const first = await failure.promise;
     const [foreign] = await Promise.all([connected(), rejects(call, /bug/), other.holder(name).then(() => first.end())]);
     await Promise.all([next, foreign.end()]);
-    await neighbour.release();
+    await Promise.all([neighbour.release(), patient.close()]);
   },
 
   /** The function of a former leader starts no command. A listener of its signal can clean up. */
@@ -131,12 +132,23 @@ await runCase({
   /** A program of release 0.3 has a helper process when a command fails. That delays its release only for a while. */
   async tunnel() {
     const lock = await client.lock(name);
-    spawn(script(), { shell: true }).on("exit", () => {});
+    exec(script(), () => {});
     const tunnel = await connected();
     await rejects(command("exit 1"));
     await lock.release();
     ok(warnings.some((warning) => warning.includes("continues without")));
     await once(tunnel.end(), "close");
+  },
+
+  /** A script of release 0.3 starts a service, and then fails. */
+  async tolerated() {
+    for (const start of [command, execSync]) {
+      const lock = await client.lock(name);
+      const [service] = await Promise.all([connected(), rejects(Promise.try(start, `(${script()}) > /dev/null 2>&1 & exit 1`))]);
+      await lock.release();
+      ok(!service.readableEnded, start.name);
+      await once(service.end(), "close");
+    }
   },
 
   /** Under Node's permission model, the guard needs only /proc. Without that, a warning names the flag. */
