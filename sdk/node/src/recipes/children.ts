@@ -104,6 +104,7 @@ function wrapMethods(): void {
   Worker.prototype.terminate = function () {
     return reportKill(this, () => terminate.call(this));
   };
+  process.kill = new Proxy(process.kill, { apply: (send, self, values) => (reportKillById(values), Reflect.apply(send, self, values)) });
   subscribe("worker_threads", (message) => {
     const child = follow(new Child((message as { worker: Worker }).worker, starts++, { thread: findThreads(process.pid).at(-1) }));
     findFlow().forEach((lock) => lock.jobs.own(child, false));
@@ -122,4 +123,10 @@ function reportKill<T>(handle: ChildProcess | Worker, send: () => T, signal: str
   }
 
   return child.kill(signal, send);
+}
+
+/** Programs stop a command by its id, or by that of its process group. Its descendants may have the signal too. */
+function reportKillById([pid, signal]: unknown[]): void {
+  const child = running.values().find(({ handle }) => handle instanceof ChildProcess && handle.pid === Math.abs(Number(pid)));
+  void (child?.isEndedBy((signal ?? "SIGTERM") as string | number) && child.cutShort());
 }

@@ -1,7 +1,7 @@
 // What the commands of a lock in Node may do after a failure, a loss or a release.
 import { equal, ok, rejects } from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
-import { exec, execFile, execSync } from "node:child_process";
+import { exec, execFile, execSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
 import { Client, LockLostError } from "coordination-client";
@@ -149,6 +149,14 @@ await runCase({
       ok(!service.readableEnded, start.name);
       await once(service.end(), "close");
     }
+  },
+
+  /** The program signals a process group, and releases during its cleanup. */
+  async group() {
+    const lock = await client.lock(name);
+    const [{ pid }, connection] = [spawn(`trap "" TERM; ${script()}`, { shell: true, detached: true }), await connected()];
+    process.kill(-pid);
+    await assertHeldUntil(lock.release(), () => connection.end());
   },
 
   /** Under Node's permission model, the guard needs only /proc. Without that, a warning names the flag. */
