@@ -54,7 +54,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("branches"), InlineData("deposed"), InlineData("margin"), InlineData("retried"), InlineData("deployed")]
     [InlineData("shared"), InlineData("tunnel"), InlineData("permissions"), InlineData("stragglers"), InlineData("tolerated")]
-    [InlineData("group")]
+    [InlineData("group"), InlineData("signalled")]
     public async Task A_case_with_the_end_of_work_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "endings.mjs", name, Endpoints)).Errors);
 

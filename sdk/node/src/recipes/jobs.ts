@@ -77,9 +77,14 @@ export class Jobs {
     return !this.#isClosed && this.deadline.hasPassed;
   }
 
-  /** Other branches of its function can still run then. Timers and pools keep its context for ever, so this has a time limit. */
-  get hasJustEndedByLoss(): boolean {
-    return this.deadline.position.loss !== undefined && now() < this.#closedAt + this.context.stopTimeoutMs;
+  /** Whether its function has failed, or was signalled. Work that returns after the signal is unfinished too. */
+  get isUnfinished(): boolean {
+    return this.hasFunction && (this.#hasFailed || this.#isCancelled);
+  }
+
+  /** Other branches of an unfinished function can still run. Timers and pools keep its context for ever, so this has a time limit. */
+  get hasStragglers(): boolean {
+    return this.isUnfinished && now() < this.#closedAt + this.context.stopTimeoutMs;
   }
 
   get hasEnvironment(): boolean {
@@ -191,7 +196,7 @@ export class Jobs {
 
       // The code that awaits a job can start the next one.
       await setImmediate();
-      this.siblings.keepLater();
+      this.siblings.keep();
       if (!this.isEmpty && isWorkOver()) {
         // A terminated thread cannot exit until the command of its `execSync` has ended.
         const resume = this.#environment?.interrupt();
@@ -209,7 +214,7 @@ export class Jobs {
     // A listener of the signal can begin the release before the others have run. Libraries such as execa kill a few microtasks later.
     await (this.#children.size > 0 ? setImmediate() : undefined);
     void (this.hasFunction || this.siblings.inferFailure());
-    this.siblings.keepLater();
+    this.siblings.keep();
     while (!this.isEmpty) {
       await this.untilEnded();
     }
@@ -243,7 +248,7 @@ export class Jobs {
   async #settleProcesses(): Promise<void> {
     const left = this.deadline.watches.filter((one) => one.isAwaited);
     const environment = this.#environment?.untilEnded();
-    if (this.hasFunction && (this.#hasFailed || this.#isCancelled)) {
+    if (this.isUnfinished) {
       left.forEach((one) => this.addProcesses("what its commands have left", one.stop()));
     } else if (left.length > 0) {
       const warning = `a process that a command has left in the background continues without ${this.key}`;

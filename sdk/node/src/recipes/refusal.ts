@@ -36,7 +36,7 @@ export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []):
 
   // Without a function, the same code also cleans up, for example by removing an address.
   const isRefused = (jobs: Jobs) => (jobs.hasFunction
-    ? (jobs.isLost || (jobs.hasJustEndedByLoss && !isHeldAgain(jobs))) && findWork().some((lock) => lock.jobs === jobs)
+    ? (jobs.isLost || (jobs.hasStragglers && !isHeldAgain(jobs))) && findWork().some((lock) => lock.jobs === jobs)
     : jobs.isLost && args !== undefined && interrupted.get(jobs)?.has(args.join("\0")) && !isHeldAgain(jobs));
   const lost = declared.find((jobs) => jobs.isLost) ?? findInferredOwners(declared).find(isRefused);
   if (!lost) {
@@ -44,7 +44,8 @@ export function findRefusal({ args, envPairs }: Command, declared: Jobs[] = []):
   }
 
   // The caller of `withLock` sees only the loss.
-  const refusal = `the command has not started, because ${lost.key} is lost; clean up in a listener of its signal, or after the release`;
+  const state = lost.isClosed ? "was released" : "is lost";
+  const refusal = `the command has not started, because ${lost.key} ${state}; clean up in a listener of its signal, or in the caller`;
   if (!warned.has(lost)) {
     warned.add(lost);
     queueMicrotask(() => lost.context.warn(refusal));

@@ -2,11 +2,11 @@ import type { Child } from "./child.js";
 import { countStarts } from "./children.js";
 import type { Jobs } from "./jobs.js";
 
-/** The commands that still run when the work has failed, as in the other branches of a `Promise.all`. They keep the lock. */
+/** The commands that still run when the work fails or is cancelled, as in a `Promise.all`. They keep the lock. */
 export class Siblings {
   /** After the failure of a command, the number of the next child. */
   #firstAfterFailure = 0;
-  /** Set when the work has failed. */
+  #isFailureInferred = false;
   #kept: WeakSet<Child> | undefined;
 
   constructor(readonly jobs: Jobs) {}
@@ -20,18 +20,13 @@ export class Siblings {
 
   /** Called at a release that cannot see an exception. The failure of a command has probably caused one. */
   inferFailure(): void {
-    void (this.#findCommands().some((child) => child.number < this.#firstAfterFailure) && this.keep());
+    this.#isFailureInferred = this.#findCommands().some((child) => child.number < this.#firstAfterFailure);
   }
 
-  /** Called when the work has failed. */
+  /** Called again after each wait, because a branch can start its next command. */
   keep(): void {
-    this.#kept = new WeakSet();
-    this.#findCommands().forEach((child) => this.#await(child));
-  }
-
-  /** A branch can start its next command. */
-  keepLater(): void {
-    void (this.#kept && this.#findCommands().forEach((child) => this.#kept!.has(child) || this.#await(child)));
+    const commands = this.#isFailureInferred || this.jobs.isUnfinished ? this.#findCommands() : [];
+    commands.filter((child) => !this.#kept?.has(child)).forEach((child) => this.#await(child));
   }
 
   /** Programs of release 0.3 have no function, and can start a server under a lock. */
@@ -43,7 +38,7 @@ export class Siblings {
   #await(child: Child): void {
     const { jobs } = this;
     const isOver = () => !child.isRunningCommand || !child.isWorkOf(jobs);
-    this.#kept!.add(child);
+    (this.#kept ??= new WeakSet()).add(child);
     const limitMs = child.mayBeService || !jobs.hasFunction ? jobs.context.stopTimeoutMs : undefined;
     jobs.addProcesses(child.name, jobs.pending.changed.until(isOver, undefined, limitMs));
   }

@@ -41,6 +41,14 @@ await runCase({
     await Promise.all([neighbour.release(), patient.close()]);
   },
 
+  /** A function returns because it is signalled, while its command still runs. */
+  async signalled() {
+    const stop = new AbortController();
+    const [call, connection] = [client.withLock(name, (lock) => (exec(script()), stopped(lock)), stop), await connected()];
+    stop.abort();
+    await assertHeldUntil(call, () => connection.end());
+  },
+
   /** The function of a former leader starts no command. A listener of its signal can clean up. */
   async deposed() {
     const [resign, cleanup] = [new AbortController(), connected()];
@@ -108,6 +116,9 @@ await runCase({
     await rejects(patient.withLock(name, lose), LockLostError);
     await Promise.all([rejects(asBranch(command, "true"), LockLostError), command("true")]);
     await patient.withLock(name, () => asBranch(command, "true"));
+    await rejects(patient.withLock(name, () => ((asBranch = AsyncLocalStorage.snapshot()), command("exit 1"))));
+    await rejects(asBranch(command, "true"), /was released/);
+    await (await patient.withLock(name, () => AsyncLocalStorage.snapshot()))(command, "true");
     await using(await patient.lock(name), (lock) => lose(lock).then(() => command("true")));
     await patient.close();
   },
