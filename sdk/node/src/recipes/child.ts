@@ -111,6 +111,11 @@ export class Child {
     return role === "declared" || (role === "work" && this.#pid !== undefined && this.#isReferenced);
   }
 
+  /** Returns whether it has only started in a lock's flow. */
+  isInferredIn(jobs: Jobs): boolean {
+    return this.#owners.get(jobs) === "work";
+  }
+
   addOwner(jobs: Jobs, isDeclared: boolean): void {
     this.#owners.set(jobs, isDeclared ? "declared" : this.#owners.get(jobs) ?? (jobs.acceptsWork ? "work" : "cleanup"));
     this.update();
@@ -118,7 +123,7 @@ export class Child {
 
   /** Called when a lock is lost. Returns a warning if it has only started in that lock's flow. */
   lose(jobs: Jobs): string | undefined {
-    const isInferred = this.#owners.get(jobs) === "work";
+    const isInferred = this.isInferredIn(jobs);
     if (!this.isWorkOf(jobs) || this.hasExited) {
       return undefined;
     }

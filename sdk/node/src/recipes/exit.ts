@@ -34,7 +34,7 @@ export function setExitHandler(handler: () => void, isWanted: boolean): void {
 
 /** Releases the locks of a closed client, unless their work is unfinished, or a child may continue it. All others expire. */
 export function settleAtExit(context: Context, locks: Lock[]): void {
-  locks.forEach((lock) => lock.jobs.spareBackground());
+  locks.forEach((lock) => lock.jobs.spareServices());
   const held = locks.filter((lock) => lock.remainingMs > 0);
   const hasProcesses = process.getActiveResourcesInfo().includes("ProcessWrap");
   const mayContinue = ({ jobs, isReleasing }: Lock) =>

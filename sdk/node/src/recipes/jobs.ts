@@ -234,9 +234,11 @@ export class Jobs {
   }
 
   /** Called at an exit. Without a function, that can be the normal end of a script that has started a service. */
-  spareBackground(): void {
-    const isSpared = !this.hasFunction && !this.isLost;
-    this.deadline.watches.forEach((watch) => isSpared && watch.isBackground && watch.removeLock(this.deadline));
+  spareServices(): void {
+    if (!this.hasFunction && !this.isLost) {
+      this.deadline.watches.forEach((watch) => watch.isBackground && watch.removeLock(this.deadline));
+      this.#children.forEach((child) => child.start.isDetached && child.isInferredIn(this) && this.disown(child));
+    }
   }
 
   /** Keeps the lock, and this process, until some processes have ended. */

@@ -188,12 +188,13 @@ await runCase({
   /** A script of release 0.3 starts a service under a plain lock. The service survives each orderly end, and does not delay it. */
   async deployed() {
     const ends = ["await lock.release()", "await client.close()", "process.exit()", "await client.close(); process.exit()"];
-    for (const [index, end] of ends.entries()) {
+    const background = `execSync(${JSON.stringify(`(${script()}) > /dev/null 2>&1 &`)})`;
+    const detached = `spawn(${JSON.stringify(script())}, { shell: true, detached: true, stdio: "ignore" }); process.exit()`;
+    for (const [index, end] of [...ends.map((one) => `${background}; ${one}`), detached].entries()) {
       const call = runProgram(`
-        import { execSync } from "node:child_process";
+        import { execSync, spawn } from "node:child_process";
         const client = new Client({ endpoints: "${endpoints}", stopTimeoutMs: 600_000 });
         const lock = await client.lock("${name}-${index}", { ttlMs: 600_000 });
-        execSync(${JSON.stringify(`(${script()}) > /dev/null 2>&1 &`)});
         ${end};`);
       const [service] = await Promise.all([connected(), call]);
       await client.withLock(name, async () => equal(await other.tryLock(name, { waitMs: 600 }), null));
