@@ -14,7 +14,9 @@ public sealed class TimelineTests
     public async Task History_names_each_cause_after_the_leader_was_killed_and_all_have_restarted()
     {
         await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 3);
-        await cluster.StartAll(Cancelled);
+
+        // On a busy machine, the default election timeout can pass before the others find that a killed leader refuses connections.
+        await cluster.StartAllSteady(Cancelled);
         var all = string.Join(',', cluster.Urls);
         var patient = new CoordinationClientOptions { Endpoints = { new Uri(cluster.Url) }, RequestTimeout = TimeSpan.FromMinutes(1) };
         await using (var client = new CoordinationClient(patient))
