@@ -25,8 +25,9 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
     [InlineData("campaign", "elections", "elect")]
     public async Task All_languages_and_etcdctl_take_turns_in_the_order_of_their_arrival(string operation, string folder, string command)
     {
-        string[] proposal = command == "elect" ? ["etcdctl"] : [];
-        await using var first = await EtcdCtl.Start(cluster.Servers, [command, $"{folder}/turns", .. proposal]);
+        // The default lease of etcdctl's lock lasts only ten seconds, which a stall of the machine can exceed.
+        string[] arguments = [command, $"{folder}/turns", command == "elect" ? "etcdctl" : "--ttl=600"];
+        await using var first = await EtcdCtl.Start(cluster.Servers, arguments);
         await first.ReadLine();
         List<(Worker Worker, string Id, Task<string> Token)> waiters = [];
         foreach (var worker in cluster.Workers.Concat(Enumerable.Reverse(cluster.Workers)))
@@ -36,7 +37,7 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
             await LineOf.AwaitLength(Client.Root, $"{folder}/turns/", 1 + waiters.Count);
         }
 
-        await using var last = await EtcdCtl.Start(cluster.Servers, [command, $"{folder}/turns", .. proposal]);
+        await using var last = await EtcdCtl.Start(cluster.Servers, arguments);
         await LineOf.AwaitLength(Client.Root, $"{folder}/turns/", 2 + waiters.Count);
         Assert.DoesNotContain(waiters, static waiter => waiter.Token.IsCompleted);
         await first.Interrupt();
