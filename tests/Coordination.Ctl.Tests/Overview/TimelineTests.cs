@@ -15,7 +15,7 @@ public sealed class TimelineTests
     {
         await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 3);
 
-        // On a busy machine, the default election timeout can pass before the others find that a killed leader refuses connections.
+        // Followers record a crash only if a connection is refused before the election timeout. A busy machine needs a long timeout.
         await cluster.StartAllSteady(Cancelled);
         var all = string.Join(',', cluster.Urls);
         var patient = new CoordinationClientOptions { Endpoints = { new Uri(cluster.Url) }, RequestTimeout = TimeSpan.FromMinutes(1) };
