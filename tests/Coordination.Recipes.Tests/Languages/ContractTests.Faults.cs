@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Coordination.Processes.Languages;
 using Coordination.Recipes.Tests.Locks;
 using Coordination.Recipes.Tests.Servers;
@@ -18,6 +20,24 @@ public sealed partial class ContractTests
             var afterwards = await Task.WhenAll(workers.Select(worker => HoldAndWaitAsync(worker, $"{signal}-{worker}")));
             await BreakAsync(signal, [0], () => Task.WhenAll(afterwards.Select(static check => check())));
         });
+
+    [Theory, InlineData(Signal.Killed), InlineData(Signal.Stop)]
+    [Trait("Tier", "Long")]
+    public async Task The_lock_of_a_blocking_command_in_Node_outlives_its_member(int signal)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, ReservedPorts.Next());
+        listener.Start();
+        await using var worker = new Worker(Language.Node, new WorkerSettings(cluster.Servers.Urls, Ttl: 15));
+        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        var result = worker.RunAsync("block", $"blocked-{signal}", $"bash -c 'cat </dev/tcp/127.0.0.1/{port}; sleep 16; printf done'");
+        using var command = await listener.AcceptSocketAsync(Cancelled);
+
+        await BreakAsync(signal, [0], async () =>
+        {
+            command.Close();
+            Assert.Equal("done", await result);
+        });
+    }
 
     /// <summary>There are enough workers that some of their sessions use the first member.</summary>
     [Theory, InlineData(BalancerMode.Tcp), InlineData(BalancerMode.Http)]

@@ -58,6 +58,8 @@ public sealed partial class ContractTests
             ForEachAsync(byCertificate, LockAsync),
             ForEachAsync(byPassword, LockAsync),
             ForEachAsync(bySetting, LockAsync),
+            BlockAsync(byCertificate, "own/certificate"),
+            BlockAsync(bySetting, "own/password"),
             ForEachAsync(distrustful, static worker => ExpectAsync(worker, "own/a", "unavailable")));
         await ForEachAsync(byPassword with { Password = "wrong" }, static worker => ExpectAsync(worker, "own/a", "refused"));
 
@@ -67,6 +69,13 @@ public sealed partial class ContractTests
         {
             await worker.DoAsync("release", (await worker.HoldAsync("own/a")).Id);
             await ExpectAsync(worker, "other", "refused");
+        }
+
+        // Node's guard signs in to renew the lock of a command that outlasts the TTL.
+        static async Task BlockAsync(WorkerSettings settings, string name)
+        {
+            await using var worker = new Worker(Language.Node, settings with { Ttl = 15 });
+            Assert.Equal("done", await worker.RunAsync("block", name, "sleep 16; printf done"));
         }
 
         static async Task ExpectAsync(Worker worker, string name, string expected) =>

@@ -58,6 +58,11 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     public async Task A_case_with_the_end_of_work_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "endings.mjs", name, Endpoints)).Errors);
 
+    [Theory, InlineData("long"), InlineData("loop"), InlineData("dropped"), InlineData("removed"), InlineData("abandoned")]
+    [InlineData("hung")]
+    public async Task A_case_with_a_blocking_command_passes_in_Node(string name) =>
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "blocking.mjs", name, Endpoints)).Errors);
+
     [Fact]
     public Task Commands_end_before_the_next_holder_starts_in_Node() => A_case_with_the_guard_passes_in_Node("expiry");
 

@@ -54,6 +54,11 @@ export class Endpoints {
     return this.#user && { user: this.#user.user, password: this.#user.password || readToken() };
   }
 
+  /** Returns the options with which another process reaches the same members. */
+  toOptions(): ConnectionOptions {
+    return { endpoints: this.rank(), tls: this.tls, ...this.#user };
+  }
+
   rank(): string[] {
     return [this.current, ...this.all.filter((address) => address !== this.current)];
   }

@@ -1,3 +1,4 @@
+import { findTimes } from "./holds.js";
 import type { Order } from "./order.js";
 import { isRunning, TICK_MS } from "./processes.js";
 import { readRecords, UNKNOWN } from "./records.js";
@@ -27,8 +28,16 @@ export class Group {
 
   /** Returns the time at which its processes get SIGTERM, at the latest. */
   get dueAt(): number {
-    const { endsWithHolder, stopAt, lostAt, killAt } = this.order;
-    return endsWithHolder ? Infinity : Math.min(stopAt ?? Infinity, lostAt, killAt);
+    const { endsWithHolder, stopAt } = this.order;
+    return endsWithHolder ? Infinity : Math.min(stopAt ?? Infinity, this.lostAt, this.killAt);
+  }
+
+  get lostAt(): number {
+    return findTimes(this.order.holds).lostAt;
+  }
+
+  get killAt(): number {
+    return this.order.isKilled ? 0 : findTimes(this.order.holds).killAt;
   }
 
   /** Gives its mark to the commands that workers have recorded. This precedes the searches of all groups. */
@@ -42,11 +51,11 @@ export class Group {
 
   search(table: Table, time: number, isHolderDead: boolean): void {
     const { order } = this;
-    const [isLost, isDue] = [isHolderDead || time >= order.lostAt, isHolderDead || time >= this.dueAt];
+    const [isLost, isDue] = [isHolderDead || time >= this.lostAt, isHolderDead || time >= this.dueAt];
     const named = (order.processes ?? []).flatMap((one) => table.find(one) ?? []);
     named.forEach((entry) => (entry.isNamed = true));
 
-    // A daemon leaves its parent and its session. It stays if its command has succeeded, or belongs to no lock.
+    // A daemon leaves its parent and its session. It stays if its command has succeeded, or may outlast its lock.
     const sparesDaemons = order.endsWithHolder || (order.isAwaited && order.stopAt === undefined && !order.isEnvironment);
     const isDaemon = ({ session }: Entry) => session !== table.session && session !== order.pid;
     const fromThread = order.thread ? table.findStartedBy(order.thread) : [];

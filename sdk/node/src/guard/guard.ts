@@ -1,7 +1,8 @@
 import { rmSync } from "node:fs";
 import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import { Group } from "./group.js";
-import type { Report, Request } from "./order.js";
+import { updateHold } from "./holds.js";
+import type { Hold, Report, Request } from "./order.js";
 import { attempt, readUptime } from "./processes.js";
 import type { Entry, Table } from "./table.js";
 
@@ -36,6 +37,12 @@ export class Guard {
     }
   }
 
+  /** Called when the guard itself has renewed a lock, or has seen its removal. */
+  update(news: Hold): void {
+    this.#groups.forEach(({ order }) => (order.holds = order.holds.map((hold) => updateHold(hold, news))));
+    this.#schedule(0);
+  }
+
   /** Called when another program has signalled the holder's process group, or all processes of its service. */
   spare(isGroup: boolean): void {
     const time = this.#search();
@@ -61,12 +68,12 @@ export class Guard {
     const began = performance.now();
     const time = this.#search();
     this.#signal(time);
-    for (const { order, isOver, ended } of this.#groups.values()) {
-      if (order.flag && (this.#onDone || time >= order.lostAt)) {
+    for (const { order, isOver, ended, lostAt, killAt } of this.#groups.values()) {
+      if (order.flag && (this.#onDone || time >= lostAt)) {
         attempt(() => rmSync(order.flag!));
       }
 
-      if (isOver || (this.#onDone && time >= order.killAt + PATIENCE_MS)) {
+      if (isOver || (this.#onDone && time >= killAt + PATIENCE_MS)) {
         this.#groups.delete(order.id);
         this.report({ id: order.id, ended: [...ended] });
       }
@@ -98,7 +105,7 @@ export class Guard {
     const isCleanup = (entry: Entry) => !entry.isNamed && this.#table.findAncestors(entry).some(isSpared);
     const due = new Map<Entry, NodeJS.Signals>();
     for (const group of this.#groups.values().filter(({ dueAt }) => this.#onDone || time >= dueAt)) {
-      const isKilled = time >= group.order.killAt;
+      const isKilled = time >= group.killAt;
       for (const entry of group.members.values().filter((one) => isKilled || !(isSpared(one) || isCleanup(one)))) {
         due.set(entry, isKilled ? "SIGKILL" : due.get(entry) ?? "SIGTERM");
         void (group.ended.size < NAMES_MAX && group.ended.add(`${entry.name} (${entry.pid})`));

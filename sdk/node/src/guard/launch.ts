@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
-import { createInterface } from "node:readline";
 import { ignore } from "../errors.js";
+import { Channel } from "./channel.js";
 import { Guard } from "./guard.js";
 import { createMark } from "./marks.js";
 import type { Report, Request } from "./order.js";
@@ -32,13 +32,9 @@ export function launchProcess(onReport: (report: Report) => void, onEnd: (hasWor
     return undefined;
   }
 
-  let hasWorked = false;
-  createInterface(guard.output).on("error", ignore).on("line", (line) => {
-    hasWorked = true;
-    void (line && onReport(JSON.parse(line) as Report));
-  });
-  guard.output.on("close", () => onEnd(hasWorked));
-  return { send: (request) => guard.input.write(`${JSON.stringify(request)}\n`), close: () => guard.input.end() };
+  const channel = new Channel(guard.input, guard.output, onReport);
+  guard.output.on("close", () => onEnd(channel.hasWorked));
+  return channel;
 }
 
 export function launchInside(onReport: (report: Report) => void): Connection {
@@ -60,7 +56,7 @@ function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
     // An upgrade can have deleted the file. Node's permission model can refuse the question.
     const node = attempt(() => existsSync(process.execPath)) === false ? "/proc/self/exe" : process.execPath;
     const status = JSON.stringify(readStatus(process.pid) ?? {});
-    const guard = spawn(node, ["-e", PROGRAM, `${process.pid}`, status, witness.pid ? "witness" : ""], {
+    const guard = spawn(node, [...findTrustFlags(), "-e", PROGRAM, `${process.pid}`, status, witness.pid ? "witness" : ""], {
       ...createOptions(), detached: true, stdio: ["pipe", "pipe", "ignore", witness.pid ? witness.stdin : "ignore"],
     }).on("error", ignore);
     guard.unref();
@@ -69,6 +65,11 @@ function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
   } finally {
     witness.stdin?.destroy();
   }
+}
+
+/** For its renewals, the guard must trust the same CAs. */
+function findTrustFlags(): string[] {
+  return `${process.env.NODE_OPTIONS} ${process.execArgv.join(" ")}`.match(/(?<!\S)--use-(system|openssl)-ca(?!\S)/g) ?? [];
 }
 
 /** The mark tells these processes from the commands of threads. */

@@ -3,8 +3,9 @@
 import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { Guard } from "./guard.js";
-import type { Request } from "./order.js";
+import type { Answer, Message, Report } from "./order.js";
 import type { Status } from "./processes.js";
+import { Renewers } from "./renewers.js";
 import { Table } from "./table.js";
 
 /** A signal that ends the holder and its witness reaches them at slightly different times. */
@@ -12,7 +13,9 @@ const WITNESS_MS = 30;
 
 const [, holder, status, witness] = process.argv;
 const table = new Table(Number(holder), JSON.parse(status!) as Status);
-const guard = new Guard(table, (report) => process.stdout.write(`${JSON.stringify(report)}\n`));
+const write = (message: Report | Answer) => process.stdout.write(`${JSON.stringify(message)}\n`);
+const guard = new Guard(table, write);
+const renewers = new Renewers(table.holder, (hold) => guard.update(hold));
 
 for (const signal of ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"]) {
   process.on(signal, () => guard.spare(false));
@@ -27,11 +30,24 @@ process.stdout.on("error", () => {}).write("\n");
 
 // "killall node" must not end it.
 process.title = "coordination-guard";
-process.stdin.on("error", () => {}).on("close", () => setTimeout(() => guard.finish(() => process.exit()), WITNESS_MS));
+process.stdin.on("error", () => {}).on("close", () => {
+  renewers.stop();
+  setTimeout(() => guard.finish(() => process.exit()), WITNESS_MS);
+});
 createInterface(process.stdin).on("error", () => {}).on("line", (line) => {
   try {
-    guard.receive(JSON.parse(line) as Request);
+    receive(JSON.parse(line) as Message);
   } catch {
     // The holder has died in the middle of a line.
   }
 });
+
+function receive(message: Message): void {
+  if (typeof message === "number" || "id" in message) {
+    guard.receive(message);
+  } else if ("blocked" in message) {
+    renewers.start(message.blocked);
+  } else {
+    write({ question: message.question, renewals: renewers.stop() });
+  }
+}

@@ -17,6 +17,42 @@ export interface Selection {
   hasWorkers?: boolean;
 }
 
+/** One acquisition of a lock. */
+export interface Hold {
+  id: string;
+  /** The uptime of its loss, unless it is renewed before. */
+  deadline: number;
+  ttlMs: number;
+  /** The time for which the next holder waits after a loss. */
+  delayMs: number;
+  isLost: boolean;
+  /** Whether it was lost before its lease could expire. */
+  isRemoved: boolean;
+}
+
+/** A lock whose holder waits for a blocking command. */
+export interface Blocked {
+  hold: Hold;
+  key: string;
+  token: string;
+  leaseId: string;
+  /** Its path in the HTTP API. */
+  route: string;
+  /** The client's `ConnectionOptions`, serialized by V8, in Base64. */
+  connection: string;
+  cluster: string | undefined;
+  /** The uptime after which no renewal begins. */
+  renewUntil: number;
+}
+
+/** What the guard has found out about a blocked lock, with uptimes. */
+export interface Renewal {
+  id: string;
+  /** The sending of the last successful renewal. The lock was held without a gap until its response. */
+  renewedAt?: number;
+  removedAt?: number;
+}
+
 /** What the guard must do with some processes. It replaces the last order with its id. Times are uptimes in milliseconds. */
 export interface Order extends Selection {
   id: number;
@@ -28,10 +64,10 @@ export interface Order extends Selection {
   flag?: string;
   /** The holder wants SIGTERM at this time. */
   stopAt?: number;
-  /** Its lock counts as lost from then on, unless a new order arrives. The processes get SIGTERM. */
-  lostAt: number;
-  /** Shortly before the next holder can start. The processes get SIGKILL. */
-  killAt: number;
+  /** Whether the holder wants SIGKILL now. */
+  isKilled?: boolean;
+  /** Its locks. The processes get SIGTERM at the first loss, and SIGKILL shortly before the next holder can start. */
+  holds: Hold[];
   /** Whether these times count only after the end of the holder. */
   endsWithHolder?: boolean;
   /** Whether the holder wants a report when no process is left. That ends the order. */
@@ -40,6 +76,14 @@ export interface Order extends Selection {
 
 /** An id cancels its order. */
 export type Request = Order | number;
+
+/** The guard's process renews blocked locks until it gets a question. */
+export type Message = Request | { blocked: Blocked[] } | { question: number };
+
+export interface Answer {
+  question: number;
+  renewals: Renewal[];
+}
 
 export interface Report {
   id: number;

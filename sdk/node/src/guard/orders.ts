@@ -1,12 +1,16 @@
 // The holder's side of the guard. One guard serves all clients of a thread, from the first order until a minute after the last.
-import type { Warn } from "../errors.js";
+import { ignore, type Warn } from "../errors.js";
 import { isPlainNode } from "../runtime.js";
 import { after } from "../time.js";
+import { Channel } from "./channel.js";
 import { type Connection, launchInside, launchProcess } from "./launch.js";
-import type { Order, Report } from "./order.js";
+import type { Blocked, Order, Renewal, Report } from "./order.js";
 import { attempt, readStatus } from "./processes.js";
 
 const IDLE_MS = 60_000;
+
+/** An order without processes, which keeps the guard alive while it renews. */
+const PLACEHOLDER: Order = { id: 0, since: 0, holds: [], endsWithHolder: true };
 
 interface Sent {
   order: Order;
@@ -37,6 +41,17 @@ export function cancelOrder(id: number): void {
       connection = undefined;
     });
   }
+}
+
+/** Lets the guard renew some locks until `askRenewals`. It cannot do that if it runs inside the holder. */
+export function sendBlocked(blocked: Blocked[], warn: Warn): void {
+  sendOrder({ order: PLACEHOLDER, onEnd: ignore, warn });
+  void (connection instanceof Channel && connection.send({ blocked }));
+}
+
+export function askRenewals(): Renewal[] {
+  cancelOrder(PLACEHOLDER.id);
+  return (connection instanceof Channel ? connection.ask()?.renewals : undefined) ?? [];
 }
 
 function onReport(report: Report): void {

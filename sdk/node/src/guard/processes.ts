@@ -63,6 +63,11 @@ export function isExiting(pid: number): boolean {
   return flags === undefined || (Number(flags) & EXITING_FLAG) !== 0;
 }
 
+/** Whether a signal or a debugger has stopped it. */
+export function isFrozen(pid: number): boolean {
+  return /^t$/i.test(/.*\) (.)/s.exec(read(`/proc/${pid}/stat`) ?? "")?.[1] ?? "");
+}
+
 /** Returns nothing for a process that has ended. */
 export function readStatus(pid: number): Status | undefined {
   const [, name, rest] = /\((.*)\) ([^Z].*)/s.exec(read(`/proc/${pid}/stat`) ?? "") ?? [];

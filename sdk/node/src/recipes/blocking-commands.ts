@@ -1,6 +1,7 @@
-// The commands of `execSync` and `spawnSync`. They block the renewals, so only the guard can end them in time.
+// The commands of `execSync` and `spawnSync`. They block the event loop, so only the guard can renew their locks, or end them.
 import { createMark } from "../guard/marks.js";
 import { attempt, findOwnThread, readUptime } from "../guard/processes.js";
+import { whileRenewed } from "./blocked-locks.js";
 import { recordCommand } from "./environment.js";
 import { findFlow } from "./flow.js";
 import { findRefusal, recordFailure } from "./refusal.js";
@@ -29,7 +30,7 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
   recordCommand(options.envPairs);
   const owners = [...new Set(findFlow().map((lock) => lock.jobs))].filter((jobs) => jobs.acceptsWork);
   if (owners.length === 0) {
-    return spawn(options);
+    return whileRenewed([], () => spawn(options));
   }
 
   const mark = createMark();
@@ -38,7 +39,7 @@ function run(options: Parameters<Binding["spawn"]>[0], spawn: Binding["spawn"]):
   let result: ReturnType<Binding["spawn"]> | undefined;
   try {
     watch.setLocks(owners.map((jobs) => jobs.deadline));
-    return (result = spawn({ ...options, envPairs: [...options.envPairs, `${mark}=1`] }));
+    return (result = whileRenewed(owners, () => spawn({ ...options, envPairs: [...options.envPairs, `${mark}=1`] })));
   } finally {
     // A timeout ends only the command itself.
     const hasFailed = result?.status !== 0 || !!result.error;

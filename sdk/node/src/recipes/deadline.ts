@@ -1,23 +1,25 @@
+import type { Hold } from "../guard/order.js";
 import { readUptime } from "../guard/processes.js";
 import { now } from "../time.js";
 import type { Position } from "./position.js";
 import type { Watch } from "./watch.js";
 
-/** The part of the TTL between a loss and SIGKILL. A lease is lost when a tenth is left. */
-const GRACE_SHARE = 0.05;
-const GRACE_MS_MAX = 1000;
-
-/** At a loss, the program's own signals come first. */
-const HEAD_START_MS = 50;
-
 /** The times by which the commands of a lock must end. It tells the guard about each renewal. */
 export class Deadline {
   /** Whether the lock has had a command, which the guard may have ended. */
   wasWatched = false;
+  /** The time until which the guard renews the lock for a blocking command. */
+  blockLimit = Infinity;
   #waitsSince = Infinity;
   #watches: Set<Watch> | undefined;
 
   constructor(readonly position: Position) {}
+
+  /** Successive locks can have the same key. */
+  get id(): string {
+    const { key, token } = this.position.ticket;
+    return `${key}/${token}`;
+  }
 
   get watches(): Watch[] {
     return [...(this.#watches ?? [])];
@@ -27,14 +29,9 @@ export class Deadline {
     return now() >= this.position.deadline;
   }
 
-  /** Returns the uptimes for SIGTERM and SIGKILL. */
-  read(): { lostAt: number; killAt: number } {
-    const { deadline, lease, delayMs, isRemoved } = this.position;
-    const [lostAt, graceMs] = [readUptime() + deadline - now(), Math.min(lease.ttlMs * GRACE_SHARE, GRACE_MS_MAX)];
-
-    // After a removal, the next holder waits only for the delay.
-    const headStartMs = Math.min(HEAD_START_MS, graceMs / 2);
-    return { lostAt: lostAt + headStartMs, killAt: lostAt + Math.max(isRemoved ? 2 * headStartMs : graceMs, delayMs - graceMs) };
+  read(): Hold {
+    const { deadline, lease: { ttlMs }, delayMs, isRemoved, loss } = this.position;
+    return { id: this.id, deadline: readUptime() + deadline - now(), ttlMs, delayMs, isLost: loss !== undefined, isRemoved };
   }
 
   /** Returns the uptime for SIGTERM to what a failed command or a task has left. That can be cleaning up, or the work can still need it. */

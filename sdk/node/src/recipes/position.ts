@@ -81,12 +81,19 @@ export class Position {
     return 0;
   }
 
+  /** Takes over a renewal that the guard has sent at this time. The guard has also confirmed the key. */
+  extend(sentAt: number): void {
+    const { lease, ticket } = this;
+    ticket.confirmedAt = ticket.confirmedAsideAt = Math.max(ticket.confirmedAt, sentAt);
+    lease.extend(sentAt);
+  }
+
   /** Stops the renewals. The key stays until it expires or its owner leaves, because work may still run. */
-  lose(reason: string): void {
+  lose(reason: string, time = now()): void {
     if (!this.loss && !this.#leaving) {
       this.loss = reason;
-      this.isRemoved = now() < this.deadline;
-      this.#lostAt = Math.min(now(), this.deadline);
+      this.isRemoved = time < this.deadline;
+      this.#lostAt = Math.min(time, this.deadline);
       this.context.session.change().drop(this.lease);
       this.context.session.change().tickets.forget(this.ticket);
       this.#ended?.abort();

@@ -15,7 +15,7 @@ export class Supervisor {
 
   constructor(readonly lock: Lock, readonly maxHoldMs: number | undefined) {
     if (maxHoldMs !== undefined) {
-      this.#deadline = now() + maxHoldMs;
+      this.#deadline = lock.jobs.deadline.blockLimit = now() + maxHoldMs;
       this.#checkAt(this.#deadline);
     }
   }

@@ -3,11 +3,9 @@ import { cancelOrder, sendOrder } from "../guard/orders.js";
 import { readUptime } from "../guard/processes.js";
 import type { Deadline } from "./deadline.js";
 
-export interface Instructions extends Omit<Order, "id" | "since" | "stopAt" | "lostAt" | "killAt" | "isAwaited"> {
+export interface Instructions extends Omit<Order, "id" | "since" | "stopAt" | "holds" | "isAwaited"> {
   /** Whether its processes get SIGTERM now. */
   isStopped?: boolean;
-  /** Whether they get SIGKILL now. */
-  isKilled?: boolean;
   /** The uptime at which their command has failed, or their work has ended. They get SIGTERM some time later. */
   leftAt?: number;
 }
@@ -56,14 +54,13 @@ export class Watch {
     }
 
     this.#deadlines.forEach((deadline) => (deadline.wasWatched ||= !instructions.endsWithHolder));
-    const times = this.#deadlines.map((deadline) => deadline.read());
-    const [lostAt, killAt] = [Math.min(...times.map((time) => time.lostAt)), Math.min(...times.map((time) => time.killAt))];
-    const { isStopped, isKilled, leftAt, ...rest } = instructions;
+    const holds = this.#deadlines.map((deadline) => deadline.read());
+    const { isStopped, leftAt, ...rest } = instructions;
     const { context, ticket } = this.#deadlines[0]!.position;
     const isUntold = !isStopped && (this.#isStopped || leftAt !== undefined);
     const stopAt = isStopped || this.#isStopped ? 0 : leftAt && Math.min(...this.#deadlines.map((one) => one.findStop(leftAt)));
     sendOrder({
-      order: { ...rest, id: this.#id, since: this.since, stopAt, lostAt, killAt: isKilled ? 0 : killAt, isAwaited: this.isAwaited },
+      order: { ...rest, id: this.#id, since: this.since, stopAt, holds, isAwaited: this.isAwaited },
       onEnd: ({ ended }) => {
         this.#ended?.resolve(ended);
         void (isUntold && ended.length > 0 && context.warn(`${ticket.key} has ended ${ended.join(", ")}, which its work had left`));

@@ -83,8 +83,7 @@ export class Fallback implements Carrier {
   }
 
   async #acquire(number: number, acquire: Acquire): Promise<void> {
-    const [, folder, name] = /^(\w+)\/(.*)\/$/s.exec(acquire.queue)!;
-    const path = `/v1/${folder}/${encodeURIComponent(name!)}`;
+    const path = findRoute(acquire.queue);
     const stop = new AbortController();
     let token = acquire.isGranted ? acquire.fencingToken : undefined;
     const check = async (read = () => this.#call<HolderResponse>({ method: "GET", path })) => {
@@ -98,7 +97,7 @@ export class Fallback implements Carrier {
     if (token) {
       await check();
     } else {
-      token = await this.#wait(number, `${path}/${folder === "locks" ? "acquire" : "campaign"}`, acquire, stop.signal);
+      token = await this.#wait(number, `${path}/${acquire.queue.startsWith("locks/") ? "acquire" : "campaign"}`, acquire, stop.signal);
     }
 
     if (!token) {
@@ -171,6 +170,12 @@ export class Fallback implements Carrier {
       this.receive({ events: [], end: { code: UNAVAILABLE, message: describe((error as Error).cause ?? error) } });
     }
   }
+}
+
+/** Returns the path of a lock or election in the HTTP API. */
+export function findRoute(queue: string): string {
+  const [, folder, name] = /^(\w+)\/(.*)\/$/s.exec(queue)!;
+  return `/v1/${folder}/${encodeURIComponent(name!)}`;
 }
 
 function unless<T>(call: Promise<T>, status: number): Promise<T | undefined> {

@@ -1,7 +1,7 @@
 import { type Event, isDenied } from "./messages.js";
 
 /** The part of the TTL that the client relies on. The rest allows for clocks that run at different rates. */
-const TRUSTED_SHARE = 0.9;
+export const TRUSTED_SHARE = 0.9;
 
 /** More than any store writes. A restore skips a thousand revisions per millisecond. */
 const REVISIONS_PER_MS_MAX = 500;
@@ -33,6 +33,8 @@ export class Lease {
   /** Whether it has had keys that were deleted. A restore can bring those back, and so ends the lease. */
   isReused = false;
   store: { clusterId: bigint | undefined; raftTerm: number | undefined; revision: number } | undefined;
+  /** The time that renewals from outside the session have added since the last own one. */
+  asideMs = 0;
   onEnd: (() => void) | undefined;
   /** It must not call the machine. */
   onExtend: (() => void) | undefined;
@@ -41,6 +43,16 @@ export class Lease {
     this.hexId = id.toString(16);
     this.validUntil = sentAt + ttlMs * TRUSTED_SHARE;
     this.dueAt = sentAt + ttlMs / 3;
+  }
+
+  /** Takes over a renewal from outside the session. */
+  extend(sentAt: number): void {
+    const addedMs = sentAt + this.ttlMs * TRUSTED_SHARE - this.validUntil;
+    if (addedMs > 0) {
+      this.validUntil += addedMs;
+      this.asideMs += addedMs;
+      this.onExtend?.();
+    }
   }
 
   remainingMs(now: number): number {
@@ -115,7 +127,9 @@ export class Renewals {
     } else if (updateStore(lease, event) && lease.isReused) {
       lease.cause = "the cluster was restored";
     } else {
-      [lease.validUntil, lease.lateAt, lease.lateLinks] = [sentAt + event.ttl * 1000 * TRUSTED_SHARE, Infinity, 0];
+      const validUntil = Math.max(sentAt + event.ttl * 1000 * TRUSTED_SHARE, lease.asideMs > 0 ? lease.validUntil : -Infinity);
+      lease.asideMs = validUntil > lease.validUntil ? 0 : lease.asideMs;
+      [lease.validUntil, lease.lateAt, lease.lateLinks] = [validUntil, Infinity, 0];
       lease.onExtend?.();
     }
 
@@ -145,5 +159,5 @@ function updateStore(lease: Lease, { clusterId, raftTerm, revision }: Event): bo
 
   // Joining a partition also skips revisions, but keeps the term.
   const isSameTerm = !!raftTerm && raftTerm === known.raftTerm;
-  return clusterId !== known.clusterId || (!isSameTerm && revision - known.revision > lease.ttlMs * REVISIONS_PER_MS_MAX);
+  return clusterId !== known.clusterId || (!isSameTerm && revision - known.revision > (lease.ttlMs + lease.asideMs) * REVISIONS_PER_MS_MAX);
 }

@@ -32,6 +32,8 @@ export class Ticket {
   /** The time since which the current link owes it a response. */
   askedAt = Infinity;
   confirmedAt = 0;
+  /** A confirmation from outside the session. A response to an earlier request does not undo it. */
+  confirmedAsideAt = -Infinity;
   lateLinks = 0;
   onChange: (() => void) | undefined;
   /** It must not call the machine. */
@@ -224,7 +226,7 @@ export class Tickets {
 
   #advance(ticket: Ticket, event: Event, now: number): void {
     // Like a renewal, the confirmation of a hold counts from its request.
-    ticket.confirmedAt = ticket.stage === "holding" ? Math.min(ticket.askedAt, now) : now;
+    ticket.confirmedAt = ticket.stage === "holding" ? Math.max(ticket.confirmedAsideAt, Math.min(ticket.askedAt, now)) : now;
     ticket.onExtend?.();
     if (this.#unanswered.delete(ticket) || (event.kind === Kind.Confirmed && this.#confirmationsOf(ticket).sent.delete(ticket))) {
       ticket.askedAt = Infinity;

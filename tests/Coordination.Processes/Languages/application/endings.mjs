@@ -77,7 +77,10 @@ await runCase({
         await new Promise((resolve) => setTimeout(resolve));
       }
 
-      failure = await Promise.try(() => execSync("sleep 30")).catch((error) => error);
+      // The holder stays blocked until its loss.
+      const ended = Promise.try(() => command("sleep 30")).catch((error) => error);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, leadership.remainingMs + 1);
+      failure = await ended;
       resign.abort();
     }, resign);
     ok(failure.signal === "SIGTERM" || failure instanceof LockLostError);
@@ -95,7 +98,7 @@ await runCase({
     await Promise.all([asTimer(command, script()), connected().then((connection) => connection.end())]);
     await Promise.all([lock.release(), again.release()]);
 
-    const brief = await client.lock(name, { ttlMs: 3000 });
+    const brief = await client.lock(name, { ttlMs: 3000, maxHoldMs: 500 });
     await rejects(Promise.try(() => execSync("sleep 30")), { signal: "SIGTERM" });
     await rejects(Promise.try(() => execSync("sleep 30")), LockLostError);
     await brief.release();

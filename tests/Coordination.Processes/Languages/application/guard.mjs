@@ -24,7 +24,7 @@ await runCase({
     const calls = [];
     for (const [index, [start, end]] of [
       [spawned, "process.exit()"], [spawned, "process.kill(process.pid)"], [detached, 'process.kill(0, "SIGKILL")'],
-      [spawned, 'process.kill(0, "SIGSTOP")'], [spawned, block], ['execSync(command, { stdio: "ignore" })', ""],
+      [spawned, 'process.kill(0, "SIGSTOP")'], [spawned, block],
       ["thread().postMessage({ command, env: lock.env })", block], ["thread().postMessage({ command })", `${search}.then(process.exit)`],
       ['spawn(`(${command}) & exit 0`, { shell: true, stdio: "ignore" })', `${search}.then(process.exit)`],
       ['execSync(`(${command}) & exit 0`, { stdio: "ignore" })', `${search}.then(process.exit)`],
@@ -295,7 +295,7 @@ await runCase({
     const [{ Group }, { Table }, { readStatus }] = ["group", "table", "processes"].map(load);
     const { pid } = spawn("sleep", ["600"], { env: { ...process.env, COORDINATION_MARK_old: "1" } });
     const table = new Table(process.pid);
-    const group = new Group({ id: 1, mark: "COORDINATION_MARK_old", since: 0, lostAt: Infinity, killAt: Infinity, isAwaited: true });
+    const group = new Group({ id: 1, mark: "COORDINATION_MARK_old", since: 0, holds: [], isAwaited: true });
     while (!table.all.some((entry) => entry.pid === pid && entry.marks.size > 0)) {
       table.refresh(group.members);
     }

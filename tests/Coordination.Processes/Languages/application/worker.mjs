@@ -1,5 +1,6 @@
 // Runs the commands of the contract tests with the Node client. Worker.cs describes the protocol.
 import { ok } from "node:assert";
+import { execSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
@@ -32,6 +33,7 @@ const operations = {
     const registration = await client.register(name, { id: value, address: "host" });
     await client.runAsLeader(name, ({ signal }) => once(signal, "abort"), { registration, priority: Number(value) });
   },
+  block: ({ name, value }) => client.withLock(name, () => `${execSync(value)}`),
   announced: async ({ name }) => (await client.discover(name)).leader?.id,
   async pick({ name }) {
     const service = await client.discover(name);
