@@ -73,9 +73,9 @@ export class Child {
     return this.#isGone;
   }
 
-  /** Whether it can be meant to outlast the work, as a browser or the idle worker of a pool. */
+  /** Whether it can be meant to outlast the work, as a browser or the idle worker of a pool. A pool listens for messages. */
   get mayBeService(): boolean {
-    return this.#isFork || this.start.isDetached === true;
+    return (this.#isFork && (this.#isWorker || this.handle.listenerCount("message") > 0)) || this.start.isDetached === true;
   }
 
   /** Whether it is a process that the program waits for, or for whose output. */

@@ -329,7 +329,8 @@ await runCase({
 
     // A command that nothing has stopped finishes, also if only its output is still open. A detached one continues.
     const likeExeca = () => spawn(script(), { shell: true, detached: true, killDescendants: true });
-    for (const start of [() => exec(script()), () => exec(`(${script()}) & exit 0`), likeExeca]) {
+    const forked = () => spawn(script(), { shell: true, stdio: ["ignore", "ignore", "ignore", "ipc"] });
+    for (const start of [() => exec(script()), () => exec(`(${script()}) & exit 0`), likeExeca, forked]) {
       const [failed, [left]] = [fail(client, start, () => {}).catch(() => {}), await once(server, "failed")];
       equal(await other.tryLock(name, { waitMs: 500 }), null);
       await assertHeldUntil(failed, () => left.end());
@@ -337,7 +338,12 @@ await runCase({
 
     const [[service]] = await Promise.all([once(server, "failed"), rejects(fail(client, group, () => {}), /timeout/)]);
     ok(warnings.some((warning) => warning.includes("continues without")));
-    await Promise.all([patient.close(), once(service.end(), "close")]);
+
+    // So does the worker of a pool, even before its first task.
+    const idle = () => forked().on("message", () => {});
+    const [[worker]] = await Promise.all([once(server, "failed"), rejects(fail(client, idle, () => {}), /timeout/)]);
+    ok(!worker.readableEnded);
+    await Promise.all([patient.close(), once(service.end(), "close"), once(worker.end(), "close")]);
   },
 
   /** A block ends with the failure of one command, while another runs. A service that starts after a failure does not keep the lock. */
