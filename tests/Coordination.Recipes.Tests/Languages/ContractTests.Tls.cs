@@ -25,6 +25,14 @@ public sealed partial class ContractTests
             Trusting(untrusted) with { Timeout = 1 },
             static async worker => Assert.Equal($"{worker}: unavailable", $"{worker}: {await worker.RunAsync("lock", "a")}"));
 
+        // The guard of Node renews with the default CAs that its holder has set.
+        const string Program = """
+            require("node:tls").setDefaultCACertificates([require("node:fs").readFileSync(process.argv[2], "utf8")]);
+            const client = new (require("coordination-client").Client)({ endpoints: process.argv[1] });
+            client.withLock("blocked", () => require("node:child_process").execSync("sleep 16")).then(() => client.close());
+            """;
+        await ClientPackages.RunAsync("node", "-e", Program, $"https://127.0.0.1:{ports.Client}", authority.CertificateFile);
+
         WorkerSettings Trusting(TestCertificateAuthority trusted)
         {
             using var certificate = X509CertificateLoader.LoadCertificateFromFile(trusted.CertificateFile);

@@ -59,7 +59,8 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
         Assert.Equal("", (await ClientPackages.RunAsync("node", "endings.mjs", name, Endpoints)).Errors);
 
     [Theory, InlineData("long"), InlineData("loop"), InlineData("dropped"), InlineData("removed"), InlineData("abandoned")]
-    [InlineData("hung")]
+    [InlineData("hung"), InlineData("queued"), InlineData("interrupted"), InlineData("replaced"), InlineData("slow")]
+    [InlineData("permissions")]
     public async Task A_case_with_a_blocking_command_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "blocking.mjs", name, Endpoints)).Errors);
 

@@ -8,6 +8,7 @@ const ANSWER_MS = 3000;
 /** The holder's ends of the pipes to the guard's process. */
 export class Channel {
   hasWorked = false;
+  hasEnded = false;
   #rest = Buffer.alloc(0);
   #questions = 0;
   #answer: Answer | undefined;
@@ -25,7 +26,8 @@ export class Channel {
     const [question, deadline] = [++this.#questions, performance.now() + ANSWER_MS];
     this.send({ question });
     while (this.#answer?.question !== question) {
-      if (this.input.writableLength > 0 || performance.now() > deadline || !this.#tryRead()) {
+      this.hasEnded = !this.#tryRead();
+      if (this.hasEnded || this.input.writableLength > 0 || performance.now() > deadline) {
         return undefined;
       }
     }
@@ -60,8 +62,7 @@ export class Channel {
       if ("question" in message) {
         this.#answer = message;
       } else {
-        // A report can call the program, which must not happen inside its execSync.
-        queueMicrotask(() => this.onReport(message));
+        this.onReport(message);
       }
     }
   }

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
+import { resolve } from "node:path";
 import { ignore } from "../errors.js";
 import { Channel } from "./channel.js";
 import { Guard } from "./guard.js";
@@ -10,6 +11,7 @@ import type { Report, Request } from "./order.js";
 import { attempt, readStatus } from "./processes.js";
 import { PROGRAM } from "./program.js";
 import { Table } from "./table.js";
+import { findTrustFlags } from "./trust.js";
 
 export interface Connection {
   send(request: Request): void;
@@ -67,12 +69,9 @@ function spawnWithWitness(): { input: Socket; output: Socket } | undefined {
   }
 }
 
-/** For its renewals, the guard must trust the same CAs. */
-function findTrustFlags(): string[] {
-  return `${process.env.NODE_OPTIONS} ${process.execArgv.join(" ")}`.match(/(?<!\S)--use-(system|openssl)-ca(?!\S)/g) ?? [];
-}
-
 /** The mark tells these processes from the commands of threads. */
 function createOptions(): { cwd: string; env: NodeJS.ProcessEnv } {
-  return { cwd: "/", env: { ...process.env, NODE_OPTIONS: "", NODE_V8_COVERAGE: "", [createMark()]: "1" } };
+  const { COORDINATION_TOKEN_FILE: tokenFile } = process.env;
+  const own = { NODE_OPTIONS: "", NODE_V8_COVERAGE: "", COORDINATION_TOKEN_FILE: tokenFile && attempt(() => resolve(tokenFile)) };
+  return { cwd: "/", env: { ...process.env, ...own, [createMark()]: "1" } };
 }

@@ -31,7 +31,7 @@ process.stdout.on("error", () => {}).write("\n");
 // "killall node" must not end it.
 process.title = "coordination-guard";
 process.stdin.on("error", () => {}).on("close", () => {
-  renewers.stop();
+  void renewers.stop();
   setTimeout(() => guard.finish(() => process.exit()), WITNESS_MS);
 });
 createInterface(process.stdin).on("error", () => {}).on("line", (line) => {
@@ -45,9 +45,9 @@ createInterface(process.stdin).on("error", () => {}).on("line", (line) => {
 function receive(message: Message): void {
   if (typeof message === "number" || "id" in message) {
     guard.receive(message);
-  } else if ("blocked" in message) {
-    renewers.start(message.blocked);
+  } else if ("locks" in message) {
+    renewers.start(message);
   } else {
-    write({ question: message.question, renewals: renewers.stop() });
+    void renewers.stop().then((renewals) => write({ question: message.question, renewals }));
   }
 }

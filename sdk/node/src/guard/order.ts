@@ -1,4 +1,5 @@
 import type { Process } from "./processes.js";
+import type { Trust } from "./trust.js";
 
 /** Which processes a command or a lock's `env` has. Their descendants are included. */
 export interface Selection {
@@ -38,11 +39,18 @@ export interface Blocked {
   leaseId: string;
   /** Its path in the HTTP API. */
   route: string;
-  /** The client's `ConnectionOptions`, serialized by V8, in Base64. */
-  connection: string;
+  /** An index of the `connections`. */
+  client: number;
   cluster: string | undefined;
   /** The uptime after which no renewal begins. */
   renewUntil: number;
+}
+
+export interface Blockage {
+  locks: Blocked[];
+  /** The `ConnectionOptions` of each client, serialized by V8, in Base64. Empty if that is impossible. */
+  connections: string[];
+  trust: Trust | undefined;
 }
 
 /** What the guard has found out about a blocked lock, with uptimes. */
@@ -51,6 +59,8 @@ export interface Renewal {
   /** The sending of the last successful renewal. The lock was held without a gap until its response. */
   renewedAt?: number;
   removedAt?: number;
+  /** Why the last renewal has failed, or was not tried. */
+  problem?: string;
 }
 
 /** What the guard must do with some processes. It replaces the last order with its id. Times are uptimes in milliseconds. */
@@ -78,7 +88,7 @@ export interface Order extends Selection {
 export type Request = Order | number;
 
 /** The guard's process renews blocked locks until it gets a question. */
-export type Message = Request | { blocked: Blocked[] } | { question: number };
+export type Message = Request | Blockage | { question: number };
 
 export interface Answer {
   question: number;

@@ -4,7 +4,7 @@ import { isPlainNode } from "../runtime.js";
 import { after } from "../time.js";
 import { Channel } from "./channel.js";
 import { type Connection, launchInside, launchProcess } from "./launch.js";
-import type { Blocked, Order, Renewal, Report } from "./order.js";
+import type { Blockage, Order, Renewal, Report } from "./order.js";
 import { attempt, readStatus } from "./processes.js";
 
 const IDLE_MS = 60_000;
@@ -44,18 +44,25 @@ export function cancelOrder(id: number): void {
 }
 
 /** Lets the guard renew some locks until `askRenewals`. It cannot do that if it runs inside the holder. */
-export function sendBlocked(blocked: Blocked[], warn: Warn): void {
+export function sendBlockage(blockage: Blockage, warn: Warn): void {
   sendOrder({ order: PLACEHOLDER, onEnd: ignore, warn });
-  void (connection instanceof Channel && connection.send({ blocked }));
+  void (connection instanceof Channel && connection.send(blockage));
 }
 
+/** Also replaces a guard that has died, because a loop of blocking commands gets no event for that. */
 export function askRenewals(): Renewal[] {
+  const channel = connection instanceof Channel ? connection : undefined;
+  const answer = channel?.ask();
+  void (channel?.hasEnded && replace(channel.hasWorked));
   cancelOrder(PLACEHOLDER.id);
-  return (connection instanceof Channel ? connection.ask()?.renewals : undefined) ?? [];
+  return answer?.renewals ?? [];
 }
 
+/** The callback can call the program, which must not happen inside its `execSync`. */
 function onReport(report: Report): void {
-  orders.get(report.id)?.onEnd(report);
+  const sent = orders.get(report.id);
+  cancelOrder(report.id);
+  queueMicrotask(() => sent?.onEnd(report));
 }
 
 function connect(mayLaunch: boolean): Connection {

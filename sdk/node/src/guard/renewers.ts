@@ -1,5 +1,11 @@
-import type { Blocked, Hold, Renewal } from "./order.js";
+import { within } from "../time.js";
+import type { Blockage, Blocked, Hold, Renewal } from "./order.js";
+import { attempt } from "./processes.js";
 import { Renewer } from "./renewer.js";
+import { applyTrust } from "./trust.js";
+
+/** The holder can block again after its command, so it waits this long for a renewal that has begun. */
+const RENEWAL_MS = 250;
 
 /** The renewers of the holder's current or last blocking command. */
 export class Renewers {
@@ -7,14 +13,17 @@ export class Renewers {
 
   constructor(readonly holder: number, readonly onChange: (hold: Hold) => void) {}
 
-  start(locks: Blocked[]): void {
+  start({ locks, connections, trust }: Blockage): void {
+    attempt(() => applyTrust(trust));
     const known = new Map(this.#current.map((renewer) => [renewer.result.id, renewer]));
-    this.#current = locks.map((lock) => known.get(lock.hold.id) ?? new Renewer(lock, this.holder, this.onChange));
+    const create = (lock: Blocked) => new Renewer(lock, connections[lock.client]!, this.holder, this.onChange);
+    this.#current = locks.map((lock) => known.get(lock.hold.id) ?? create(lock));
     this.#current.forEach((renewer, index) => renewer.start(locks[index]!));
   }
 
-  stop(): Renewal[] {
-    this.#current.forEach((renewer) => renewer.stop());
-    return this.#current.map((renewer) => renewer.result);
+  async stop(): Promise<Renewal[]> {
+    const renewers = this.#current;
+    await within(RENEWAL_MS, Promise.all(renewers.map((renewer) => renewer.stop())));
+    return renewers.map((renewer) => renewer.result);
   }
 }

@@ -6,14 +6,13 @@ import { Worker } from "node:worker_threads";
 import { isGuardStarting } from "../guard/launch.js";
 import { createMark } from "../guard/marks.js";
 import { findThreads } from "../guard/processes.js";
-import { findSources } from "../signals.js";
 import { observeBlockingCommands } from "./blocking-commands.js";
 import { Child, type Start } from "./child.js";
 import { recordCommand } from "./environment.js";
 import { findFlow, findInferredOwners } from "./flow.js";
 import { held } from "./held.js";
-import type { Jobs } from "./jobs.js";
 import { type Command, findAbort, findRefusal, refuse } from "./refusal.js";
+import { findSignals } from "./signal-owners.js";
 import { recordMainProcesses } from "./thread-commands.js";
 
 /** Node's `spawn`, and all functions that use it, call this method with their options. */
@@ -31,9 +30,6 @@ interface SpawnOptions extends Command {
 const known = new WeakMap<ChildProcess | Worker, Child>();
 const running = new Set<Child>();
 let starts = 0;
-
-/** The signals of locks. */
-export const signalOwners = new WeakMap<AbortSignal, Jobs>();
 
 // Programs create their pools before their first lock.
 recordMainProcesses();
@@ -71,9 +67,7 @@ function wrapMethods(): void {
       return spawn.call(this, options);
     }
 
-    // Libraries pass their own options on, such as the `cancelSignal` of execa.
-    const signals = Object.values(options ?? {}).filter((value) => value instanceof AbortSignal);
-    const declared = signals.flatMap(findSources).flatMap((signal) => signalOwners.get(signal) ?? []);
+    const { signals, declared } = findSignals(options);
     const refusal = findRefusal(options ?? {}, declared) ?? findAbort(signals, declared);
     if (refusal) {
       return refuse(this, refusal, (file) => spawn.call(this, { ...options, file }));

@@ -3,11 +3,11 @@ import type { Worker } from "node:worker_threads";
 import { CoordinationError, LockLostError } from "../errors.js";
 import { createController, isCausedBy } from "../signals.js";
 import type { Caller } from "./caller.js";
-import { signalOwners } from "./children.js";
 import { enterFlow, runInFlow, runListeners } from "./flow.js";
 import { Jobs } from "./jobs.js";
 import { explainLoss } from "./loss.js";
 import type { Position } from "./position.js";
+import { signalOwners } from "./signal-owners.js";
 import { Supervisor } from "./supervisor.js";
 import { type Job, track } from "./tracking.js";
 

@@ -63,7 +63,9 @@ export class Watch {
       order: { ...rest, id: this.#id, since: this.since, stopAt, holds, isAwaited: this.isAwaited },
       onEnd: ({ ended }) => {
         this.#ended?.resolve(ended);
-        void (isUntold && ended.length > 0 && context.warn(`${ticket.key} has ended ${ended.join(", ")}, which its work had left`));
+        const [names, isLost] = [ended.join(", "), holds.some((hold) => hold.isLost || hold.deadline <= readUptime())];
+        const warning = `${ticket.key} has ended ${names}, ${isLost ? "because it is lost" : "which its work had left"}`;
+        void (isUntold && names && context.warn(warning));
       },
       warn: context.warn,
     });

@@ -1,24 +1,33 @@
 // The guard of Node renews the locks of a command that blocks their holder.
-import { equal, ok, rejects, throws } from "node:assert/strict";
-import { execSync, spawn } from "node:child_process";
+import { equal, match, ok, rejects, throws } from "node:assert/strict";
+import { execFile, execSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import { promisify } from "node:util";
 import { Client, LockLostError } from "coordination-client";
 import { client, connected, endpoints, name, other, remove, runCase, runProgram, script, using } from "./cases.mjs";
-import { startHolder } from "./processes.mjs";
+import { outside, startHolder } from "./processes.mjs";
 
 const TTL_MS = 6000;
 const BLOCK = 'execSync(command, { stdio: "ignore" })';
+const REMOVE = 'exec "$NODE" -e "$PROGRAM"';
+
+/** Returns the variables with which the command `REMOVE` removes a lock. */
+const createRemoval = ({ key }, rest = "") =>
+  ({ NODE: process.execPath, PROGRAM: `const endpoints = "${endpoints}"; (${remove})(${JSON.stringify({ key })}); ${rest}` });
 
 /** Runs a program that has `client`, `name` and `block`. That blocks until the test closes its connection. */
 const runHolder = (lockName, program, address = endpoints) => runProgram(`
   import { execSync } from "node:child_process";
   const [client, name] = [new Client({ endpoints: "${address}", ttlMs: ${TTL_MS} }), "${lockName}"];
+  const done = Promise.withResolvers();
   const block = () => execSync(${JSON.stringify(script())}, { stdio: "ignore" });
   ${program};
   await client.close();`);
 
-async function assertOutlastsTtl(lockName, call, connection) {
-  equal(await other.tryLock(lockName, { waitMs: 1.5 * TTL_MS }), null);
+async function assertOutlastsTtl(lockName, call, connection, ttlMs = TTL_MS) {
+  equal(await other.tryLock(lockName, { waitMs: 1.5 * ttlMs }), null);
   ok(!connection.readableEnded);
   connection.end();
   const { stdout, stderr } = await call;
@@ -36,12 +45,10 @@ await runCase({
       `await client.withLock(name, () => {}); const lock = await client.lock(name); block(); ${check}; await lock.release()`,
       `await client.withLock(name, async (lock) => { await client.runAsLeader(name, () => void block()); ${check}; })`,
       `${helper}; block(); ${check}; await lock.release()`,
-      `await client.withLock(name, async () => {
-        const lock = await client.campaign(name, "me");
-        block();
-        ${check};
-        await lock.release();
-      })`,
+      `const lock = await new Promise((resolve) => client.withLock(name, (one) => (resolve(one), done.promise)));
+      block();
+      ${check};
+      done.resolve()`,
     ].entries()) {
       const call = runHolder(`${name}-${index}`, program);
       calls.push(assertOutlastsTtl(`${name}-${index}`, call, await connected()));
@@ -77,11 +84,74 @@ await runCase({
 
   /** The guard does not wait for the next renewal, and the holder knows of the loss when the command returns. */
   async removed() {
-    await rejects(client.withLock(name, ({ key }) => {
-      const program = `const endpoints = "${endpoints}"; (${remove})(${JSON.stringify({ key })}); setTimeout(() => {}, 60_000)`;
-      throws(() => execSync('exec "$NODE" -e "$PROGRAM"', { env: { NODE: process.execPath, PROGRAM: program } }), { signal: "SIGTERM" });
+    await rejects(client.withLock(name, (lock) => {
+      throws(() => execSync(REMOVE, { env: createRemoval(lock, "setTimeout(() => {}, 60_000)") }), { signal: "SIGTERM" });
       throws(() => execSync("true"), LockLostError);
     }, { ttlMs: 600_000 }), { name: "LockLostError", message: /was removed/ });
+  },
+
+  /** The signal identifies the lock of a command from another flow. */
+  async queued() {
+    const { signal } = await client.withLock(name, (lock) => lock);
+    throws(() => execSync("true", { signal }), { name: "AbortError" });
+    await rejects(client.withLock(name, (lock) => outside(() => {
+      const options = { env: createRemoval(lock, "setTimeout(() => {}, 60_000)"), signal: lock.signal };
+      throws(() => execSync(REMOVE, options), { signal: "SIGTERM" });
+    })), LockLostError);
+  },
+
+  /** A removal ends a loop of short commands long before the next renewal. */
+  async interrupted() {
+    await rejects(client.withLock(name, (lock) => {
+      outside(() => spawn(REMOVE, { shell: true, env: createRemoval(lock) }));
+      for (;;) {
+        execSync("true");
+      }
+    }, { ttlMs: 600_000 }), LockLostError);
+  },
+
+  /** The guard is killed during a loop of commands. */
+  async replaced() {
+    await client.withLock(name, (lock) => {
+      execSync("true");
+      const children = readFileSync("/proc/thread-self/children", "utf8").split(" ").filter(Boolean);
+      process.kill(Number(children.find((pid) => readFileSync(`/proc/${pid}/comm`, "utf8").startsWith("coordination"))), "SIGKILL");
+      for (const end = performance.now() + TTL_MS; performance.now() < end; ) {
+        execSync("true");
+      }
+
+      ok(!lock.isLost);
+    }, { ttlMs: TTL_MS });
+  },
+
+  /** During the command, each new connection needs longer than the client's attempt timeout. */
+  async slow() {
+    let delayMs = 0;
+    const { hostname, port } = new URL(endpoints.split(",")[0]);
+    const relay = createServer((socket) => {
+      const forward = () => socket.pipe(connect(port, hostname).on("error", () => socket.destroy())).pipe(socket);
+      setTimeout(forward, delayMs, socket.on("error", () => {}));
+    }).listen(0, "127.0.0.1");
+    await once(relay, "listening");
+    const program = "await client.withLock(name, (lock) => (block(), console.log(lock.isLost)), { ttlMs: 15_000 })";
+    const call = runHolder(name, program, `http://127.0.0.1:${relay.address().port}`);
+    const connection = await connected();
+    delayMs = 3200;
+    await assertOutlastsTtl(name, call, connection, 15_000);
+    relay.close();
+  },
+
+  /** Node's permission model hides the binding behind these functions. */
+  async permissions() {
+    const flags = ["--permission", "--allow-net", "--allow-child-process", `--allow-fs-read=${process.cwd()}`, "--allow-fs-read=/proc"];
+    const program = `
+      import { execSync } from "node:child_process";
+      import { Client } from "coordination-client";
+      const client = new Client({ endpoints: "${endpoints}", ttlMs: ${TTL_MS} });
+      await client.withLock("${name}", (lock) => (execSync(${JSON.stringify(script())}), console.log(lock.isLost)));
+      await client.close();`;
+    const call = promisify(execFile)(process.execPath, [...flags, "--no-warnings", "--input-type=module", "-e", program]);
+    await assertOutlastsTtl(name, call, await connected());
   },
 
   /** The lock of a frozen or dead holder expires, and its command ends before that. */
@@ -102,7 +172,9 @@ await runCase({
     const [own, resign] = [new Client({ endpoints, ttlMs: 3000, onWarning() {} }), new AbortController()];
     const signals = [];
     const hang = () => Promise.try(() => execSync("exec sleep 60")).catch((error) => signals.push(error.signal));
-    await using(await own.lock(name, { maxHoldMs: 2000 }), hang);
+    const lock = await own.lock(name, { maxHoldMs: 2000 });
+    await using(lock, hang);
+    match(lock.signal.reason.message, /not renewed during a blocking command: .*maxHoldMs/);
     const registration = await own.register(name, { address: "host" });
     await own.runAsLeader(name, () => hang().finally(() => resign.abort()), { registration, signal: resign.signal });
     equal(signals.join(), "SIGTERM,SIGTERM");
