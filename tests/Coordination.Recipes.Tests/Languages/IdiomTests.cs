@@ -60,7 +60,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
 
     [Theory, InlineData("long"), InlineData("loop"), InlineData("dropped"), InlineData("removed"), InlineData("abandoned")]
     [InlineData("hung"), InlineData("queued"), InlineData("interrupted"), InlineData("replaced"), InlineData("slow")]
-    [InlineData("permissions")]
+    [InlineData("permissions"), InlineData("waiting")]
     public async Task A_case_with_a_blocking_command_passes_in_Node(string name) =>
         Assert.Equal("", (await ClientPackages.RunAsync("node", "blocking.mjs", name, Endpoints)).Errors);
 

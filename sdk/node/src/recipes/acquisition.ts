@@ -12,6 +12,8 @@ import { describeProcess } from "./holder.js";
 import { Position } from "./position.js";
 import { followSuccession, publishPriority } from "./succession.js";
 
+const ENTRY_STEPS = 20;
+
 /** The limits of the HTTP API. A member ends the whole session for an operation that is too large. */
 const NAME_LENGTH_MAX = 255;
 const VALUE_BYTES_MAX = 4096;
@@ -139,8 +141,13 @@ export class Acquisition {
     }
 
     session.enter(ticket);
-    if (!(await changed.until(() => ticket.stage !== "entering", signal, http.requestTimeoutMs + http.attemptTimeoutMs))) {
-      throw session.describeOutage(ticket);
+
+    // The time is counted in steps, so that a blocked event loop does not look like an outage.
+    const stepMs = (http.requestTimeoutMs + http.attemptTimeoutMs) / ENTRY_STEPS;
+    for (let steps = 1; !(await changed.until(() => ticket.stage !== "entering", signal, stepMs)); steps++) {
+      if (steps === ENTRY_STEPS) {
+        throw session.describeOutage(ticket);
+      }
     }
 
     if (this.proposal !== undefined && ticket.stage !== "ended") {

@@ -141,6 +141,16 @@ await runCase({
     relay.close();
   },
 
+  /** A command blocks the request of another job for longer than the client waits for a response. */
+  async waiting() {
+    const own = new Client({ endpoints, requestTimeoutMs: 0, attemptTimeoutMs: 2000 });
+    await own.withLock(`${name}-spare`, () => {});
+    const acquisition = own.withLock(name, () => "done");
+    execSync("sleep 2.5");
+    equal(await acquisition, "done");
+    await own.close();
+  },
+
   /** Node's permission model hides the binding behind these functions. */
   async permissions() {
     const flags = ["--permission", "--allow-net", "--allow-child-process", `--allow-fs-read=${process.cwd()}`, "--allow-fs-read=/proc"];
