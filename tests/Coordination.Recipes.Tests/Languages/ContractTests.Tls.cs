@@ -83,7 +83,7 @@ public sealed partial class ContractTests
         static async Task BlockAsync(WorkerSettings settings, string name)
         {
             await using var worker = new Worker(Language.Node, settings with { Ttl = 15 });
-            Assert.Equal("done", await worker.RunAsync("block", name, "sleep 16; printf done"));
+            await worker.DoAsync("block", name);
         }
 
         static async Task ExpectAsync(Worker worker, string name, string expected) =>

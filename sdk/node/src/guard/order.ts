@@ -42,8 +42,9 @@ export interface Blocked {
   /** An index of the `connections`. */
   client: number;
   cluster: string | undefined;
-  /** The uptime after which no renewal begins. */
+  /** The uptime after which no renewal begins, and the reason. */
   renewUntil: number;
+  limit: string | undefined;
 }
 
 export interface Blockage {

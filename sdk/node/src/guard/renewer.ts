@@ -86,7 +86,7 @@ export class Renewer {
 
   async #renew(): Promise<void> {
     if (readUptime() >= this.#lock.renewUntil) {
-      throw new Error("it has exceeded its maxHoldMs, or is the leadership of an instance");
+      throw new Error(this.#lock.limit);
     }
 
     if (isFrozen(this.holder)) {

@@ -46,7 +46,8 @@ function describeLock(deadline: Deadline, clients: Http[]): Blocked {
   return {
     hold: deadline.read(), key: ticket.key, token: `${ticket.token}`, leaseId: `${lease.id}`, route: findRoute(ticket.acquire!.queue),
     client: clients.indexOf(http), cluster: http.endpoints.pin.name,
-    renewUntil: Math.min(Number.MAX_SAFE_INTEGER, readUptime() + deadline.blockLimit - now()),
+    renewUntil: Math.min(Number.MAX_SAFE_INTEGER, readUptime() + (deadline.blockLimit?.time ?? Infinity) - now()),
+    limit: deadline.blockLimit?.reason,
   };
 }
 

@@ -8,8 +8,8 @@ import type { Watch } from "./watch.js";
 export class Deadline {
   /** Whether the lock has had a command, which the guard may have ended. */
   wasWatched = false;
-  /** The time until which the guard renews the lock for a blocking command. */
-  blockLimit = Infinity;
+  /** The time until which the guard renews the lock for a blocking command, and the reason. */
+  blockLimit: { time: number; reason: string } | undefined;
   #waitsSince = Infinity;
   #watches: Set<Watch> | undefined;
 

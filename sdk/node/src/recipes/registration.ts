@@ -106,7 +106,7 @@ export class Registration implements AsyncDisposable {
   /** Makes this instance the leader of its service, until the leadership's signal aborts. */
   async announce(leadership: Lock): Promise<void> {
     // A blocked instance expires, and must not keep another one from leading.
-    leadership.jobs.deadline.blockLimit = 0;
+    leadership.jobs.deadline.blockLimit = { time: 0, reason: "an instance must not block; await an asynchronous command instead" };
     const leaderToken = Number(leadership.fencingToken);
     const written = this.#change({ election: leadership.key.slice(0, leadership.key.lastIndexOf("/")), leaderToken });
     onAbort(leadership.signal, () => {

@@ -15,7 +15,8 @@ export class Supervisor {
 
   constructor(readonly lock: Lock, readonly maxHoldMs: number | undefined) {
     if (maxHoldMs !== undefined) {
-      this.#deadline = lock.jobs.deadline.blockLimit = now() + maxHoldMs;
+      this.#deadline = now() + maxHoldMs;
+      lock.jobs.deadline.blockLimit = { time: this.#deadline, reason: `it has exceeded its maxHoldMs of ${maxHoldMs}` };
       this.#checkAt(this.#deadline);
     }
   }

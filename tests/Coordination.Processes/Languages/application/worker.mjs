@@ -33,7 +33,7 @@ const operations = {
     const registration = await client.register(name, { id: value, address: "host" });
     await client.runAsLeader(name, ({ signal }) => once(signal, "abort"), { registration, priority: Number(value) });
   },
-  block: ({ name, value }) => client.withLock(name, () => `${execSync(value)}`),
+  block: ({ name, value }) => client.withLock(name, () => `${execSync(value || `sleep ${settings.ttl + 1}`)}`),
   announced: async ({ name }) => (await client.discover(name)).leader?.id,
   async pick({ name }) {
     const service = await client.discover(name);
