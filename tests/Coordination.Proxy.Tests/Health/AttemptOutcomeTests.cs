@@ -14,8 +14,13 @@ public sealed class AttemptOutcomeTests
     [InlineData(ForwarderError.RequestBodyClient, null)]
     [InlineData(ForwarderError.RequestBodyDestination, null)]
     [InlineData(ForwarderError.RequestCreation, null)]
-    public void An_instance_fails_when_it_does_not_respond(ForwarderError error, bool? isFailed) =>
-        Assert.Equal(isFailed, AttemptOutcome.IsFailed(Context(error, new HttpRequestException("lost", new SocketException()))));
+    public void An_instance_fails_when_it_does_not_respond(ForwarderError error, bool? isFailed)
+    {
+        // Without a code, the exception would take the thread's last error, which an earlier test has left.
+        var lost = new HttpRequestException("lost", new SocketException((int)SocketError.ConnectionReset));
+
+        Assert.Equal(isFailed, AttemptOutcome.IsFailed(Context(error, lost)));
+    }
 
     [Theory]
     [InlineData(ForwarderError.RequestBodyDestination)]
