@@ -7,3 +7,6 @@ export DOTNET_EnableWriteXorExecute="${DOTNET_EnableWriteXorExecute:-0}"
 
 # Garbage is collected after each 64 MiB (in hexadecimal), which saves an eighth of a build, and a quarter of the tests of random histories.
 export DOTNET_GCgen0size="${DOTNET_GCgen0size:-4000000}"
+
+# Each program's output folder has all its libraries. Hard links save a build of the solution from writing about 3 GB of copies.
+export CreateHardLinksForCopyLocalIfPossible="${CreateHardLinksForCopyLocalIfPossible:-true}"
