@@ -6,7 +6,7 @@ published=$PWD/artifacts/test-programs
 
 # The programs that take longest come first, so that none ends alone.
 all_programs=$({
-    printf '%s\n' Faults Conformance Examples Orleans Server Ctl WebConsole Client Recipes Proxy
+    printf '%s\n' Faults Conformance Ctl Orleans Recipes Server Examples WebConsole Client Proxy
     printf '%s\n' tests/*.Tests | cut -d. -f2
 } | awk '!seen[$0]++')
 

@@ -9,9 +9,8 @@ using Orleans.Runtime;
 
 namespace Coordination.Orleans.Tests;
 
-/// <summary>Three fixed members as processes. In CI, the short show of the example OrleansCluster kills members instead.</summary>
+/// <summary>Three fixed members as processes.</summary>
 [Trait("Tier", "System")]
-[Trait("Tier", "Long")]
 public sealed class EmbeddedTests(ITestOutputHelper output)
 {
     [Fact]
