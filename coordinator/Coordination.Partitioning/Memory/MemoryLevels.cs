@@ -18,6 +18,9 @@ internal readonly record struct MemoryLevels(long Capacity, long Sessions, long 
     /// <summary>The load that is admitted regardless of heap usage. The largest put fits into it.</summary>
     private const int UncheckedBytesMax = 8 << 20;
 
+    /// <summary>What a connection with about ten calls spares. Its calls, which can be renewals, pass regardless of heap usage.</summary>
+    private const int QuietBytesMax = 32 << 10;
+
     /// <summary>Gets what sessions leave. Calls must still work if the capacity has shrunk since the sessions began.</summary>
     public long Shared => Math.Max(Capacity - Sessions, Capacity / 8);
 
@@ -59,9 +62,11 @@ internal readonly record struct MemoryLevels(long Capacity, long Sessions, long 
         _ => long.MaxValue,
     };
 
-    /// <summary>Returns whether a claim is a part of a heavy load: much data, many watches, or a connection with many calls.</summary>
+    /// <summary>Returns whether a claim is a part of a heavy load: much data, many watches, or many calls of busy connections.</summary>
     public bool NeedsHeapCheck(in Claim claim) =>
-        (claim.IsData ? Data + claim.Bytes : claim.Use == MemoryUse.Watch ? Open + claim.Bytes : 2 * claim.SparedBytes) > UncheckedBytesMax;
+        claim.IsData ? Data + claim.Bytes > UncheckedBytesMax
+        : claim.Use == MemoryUse.Watch ? Open + claim.Bytes > UncheckedBytesMax
+        : claim.SparedBytes > QuietBytesMax && Open + claim.Bytes > 2 * UncheckedBytesMax;
 
     private long PartOf(int percent, Priority priority) => Shared / 100 * (percent + (PercentPerPriority * (int)priority));
 }
