@@ -11,8 +11,11 @@ namespace Coordination.Api.Admission;
 /// </summary>
 internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext connection, int ownBytes) : IClientConnection
 {
-    /// <summary>A member with more memory saves the cost of counting buffers.</summary>
+    /// <summary>A member with more memory saves the cost of counting buffers and streams.</summary>
     private const long CountedCapacityMax = 4L << 30;
+
+    /// <summary>How long Kestrel keeps the stream of an unfinished request.</summary>
+    private static readonly TimeSpan UnfinishedTime = TimeSpan.FromSeconds(5);
 
     /// <summary>The time in which a client must react to the request to close.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
@@ -21,9 +24,12 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     private int _ownBytes = ownBytes;
     private long _bytes;
     private long _sessionBytes;
+    private long _unfinishedAt;
     private long _usedAt = memory.Time.GetTimestamp();
 
     public ConnectionBuffers? Buffers { get; private init; }
+
+    public ConnectionStreams? Streams { get; private init; }
 
     /// <summary>Gets the memory of its calls.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
@@ -35,12 +41,13 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     public long? IdleSince => HasCaller && Bytes > 0 ? null : Volatile.Read(ref _usedAt);
 
     /// <summary>Serves a connection, or closes it if the member has no memory for it.</summary>
-    public static async Task ServeAsync(ClientMemory memory, ConnectionContext connection, ConnectionDelegate next)
+    public static async Task ServeAsync(ClientMemory memory, ConnectionContext connection, ConnectionDelegate next, bool isHttp2 = false)
     {
-        var bytes = ClientMemory.SecuredConnectionBytes / (connection.Features.Get<ITlsConnectionFeature>() is null ? 2 : 1);
+        var bytes = ClientMemory.SecuredConnectionBytes / (isHttp2 || connection.Features.Get<ITlsConnectionFeature>() is not null ? 1 : 2);
         var pool = connection.Features.Get<IMemoryPoolFeature>();
         using var buffers = pool is null || memory.Capacity > CountedCapacityMax ? null : new ConnectionBuffers(memory, pool.MemoryPool);
-        var served = new ConnectionMemory(memory, connection, bytes) { Buffers = buffers };
+        using var streams = buffers is not null && isHttp2 ? new ConnectionStreams(memory) : null;
+        var served = new ConnectionMemory(memory, connection, bytes) { Buffers = buffers, Streams = streams };
 
         // Its first call can be a probe or a renewal. Until then it is idle, so any other work can displace it.
         if (memory.Take(new Claim(MemoryUse.Stream, bytes, Priority.Urgent)) is not Shortage.None and var shortage)
@@ -54,6 +61,12 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
             memory.Connections.Add(served);
             connection.Features.Set(buffers ?? pool);
             connection.Features.Set(served);
+            if (streams is not null)
+            {
+                connection.Features.Get<IConnectionHeartbeatFeature>()
+                    ?.OnHeartbeat(static state => ((ConnectionStreams)state).Expire(), streams);
+            }
+
             await next(connection).ConfigureAwait(false);
         }
         finally
@@ -86,6 +99,20 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     }
 
     public void EndSession() => memory.EndSession(Interlocked.Exchange(ref _sessionBytes, 0));
+
+    /// <summary>
+    /// Called when a call has ended before its request, mostly by a refusal. Kestrel keeps its stream for the rest of the request, so more
+    /// refusals would only take more memory. If the heap is full, a connection with several such streams is aborted.
+    /// </summary>
+    public void OnUnfinishedRequest()
+    {
+        var previous = Interlocked.Exchange(ref _unfinishedAt, memory.Time.GetTimestamp());
+        if (!memory.CanKeepStream(Cost.SpareStreamBytes) && previous != 0 && memory.Time.GetElapsedTime(previous) < UnfinishedTime)
+        {
+            memory.Report(Shortage.Heap);
+            connection.Abort(new ConnectionAbortedException("The member has no memory for the refused requests of this connection."));
+        }
+    }
 
     /// <inheritdoc/>
     public void Close()

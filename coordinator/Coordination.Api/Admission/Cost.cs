@@ -13,6 +13,9 @@ internal static class Cost
 {
     public const int CallBytes = 10 << 10;
 
+    /// <summary>The memory of an HTTP/2 stream without a call.</summary>
+    public const int SpareStreamBytes = 6 << 10;
+
     /// <summary>The memory of a call that waits, without its watches.</summary>
     public const int WaitBytes = 8 << 10;
 

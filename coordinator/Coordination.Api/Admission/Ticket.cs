@@ -22,6 +22,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
 
     private readonly Lock _lock = new();
     private ConnectionMemory? _connection;
+    private ConnectionStreams? _streams;
     private ApplicationAccount? _application;
     private int _bytes;
     private long _watchBytes;
@@ -49,6 +50,10 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
 
     private bool IsUnary => entrance < Entrance.Stream;
 
+    /// <summary>Gets a value that indicates whether the client has neither ended nor canceled its HTTP/2 request.</summary>
+    private bool IsRequestUnfinished =>
+        features?.Get<IHttpRequestTrailersFeature>() is { Available: false } && !Aborted.IsCancellationRequested;
+
     /// <summary>Counts this stream of renewals and its connection as a session, until the call ends.</summary>
     public void BeginSession()
     {
@@ -75,6 +80,13 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
     public bool TryOpen()
     {
         _connection = features?.Get<ConnectionMemory>();
+        _streams = _connection?.Streams;
+        if (_streams?.BeginCall(Priority) == false)
+        {
+            Report(Shortage.Bursts);
+            return false;
+        }
+
         if (HasBacklog)
         {
             Report(Shortage.Backlog);
@@ -177,6 +189,14 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
         }
 
         base.Dispose();
+        if (Interlocked.Exchange(ref _streams, null) is { } streams)
+        {
+            streams.EndCall();
+            if (IsRequestUnfinished)
+            {
+                _connection!.OnUnfinishedRequest();
+            }
+        }
     }
 
     /// <summary>An open stream can be sending its headers on another thread, so only the log gets its cause.</summary>

@@ -23,10 +23,11 @@ internal sealed class ClientPort
     public static void MarkConnections(ListenOptions listen)
     {
         var memory = listen.ApplicationServices.GetService<ClientMemory>();
+        var isHttp2 = listen.Protocols == HttpProtocols.Http2;
         listen.Use(next => connection =>
         {
             connection.Features.Set(Mark);
-            return memory is null ? next(connection) : ConnectionMemory.ServeAsync(memory, connection, next);
+            return memory is null ? next(connection) : ConnectionMemory.ServeAsync(memory, connection, next, isHttp2);
         });
     }
 }

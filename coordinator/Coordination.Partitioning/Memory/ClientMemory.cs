@@ -21,7 +21,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     /// <summary>Less data is a part of the memory of its call, and is not counted.</summary>
     public const int LargeBytesMin = 16 << 10;
 
-    /// <summary>The memory of a connection with TLS, which is mostly outside of the heap. Without TLS, it is half as much.</summary>
+    /// <summary>The memory of a connection with TLS or HTTP/2. Plain HTTP/1.1 takes half as much.</summary>
     public const int SecuredConnectionBytes = 32 << 10;
 
     /// <summary>A call without progress for this time is aborted if others need its memory.</summary>
@@ -47,6 +47,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     private long _sessionBytes;
     private long _dataBytes;
     private long _bufferedBytes;
+    private long _spareStreamBytes;
     private bool _isRequestWaiting;
 
     /// <summary>The data that calls hold while they wait for more.</summary>
@@ -58,6 +59,9 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     /// <summary>Gets the same check for a large log entry, which stays in memory after its call.</summary>
     public Func<MemoryLevels, long, bool>? TryAddEntry { get; init; }
 
+    /// <summary>Gets the same check for a stream that stays in memory after its call, without a reservation.</summary>
+    public Func<MemoryLevels, long, bool>? TryAddStream { get; init; }
+
     public TimeProvider Time => time;
 
     public ClientConnections Connections { get; } = new(time);
@@ -66,6 +70,9 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
 
     /// <summary>Gets the size of the buffers in connections. It overlaps with the reservations.</summary>
     public long BufferedBytes => Volatile.Read(ref _bufferedBytes);
+
+    /// <summary>Gets the size of the HTTP/2 streams that connections have without a call. It is not reserved.</summary>
+    public long SpareStreamBytes => Volatile.Read(ref _spareStreamBytes);
 
     public long Capacity
     {
@@ -134,6 +141,8 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
 
     public void AddBuffered(long bytes) => Interlocked.Add(ref _bufferedBytes, bytes);
 
+    public void AddSpareStreams(long bytes) => Interlocked.Add(ref _spareStreamBytes, bytes);
+
     public void Return(MemoryUse use, long bytes)
     {
         Interlocked.Add(ref use >= MemoryUse.Result ? ref _dataBytes : ref _openBytes, -bytes);
@@ -200,6 +209,9 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
             _turn.Release();
         }
     }
+
+    /// <summary>Returns whether the heap has room for a stream that stays in memory after its call.</summary>
+    public bool CanKeepStream(long bytes) => TryAddStream?.Invoke(Levels, bytes) != false;
 
     /// <summary>
     /// Delays a large write while the heap has no room for its log entry. It does not refuse it, because only writes start the flush that

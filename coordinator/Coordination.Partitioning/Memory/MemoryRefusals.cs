@@ -57,6 +57,7 @@ internal static class MemoryRefusals
         Shortage.Data => "large requests and responses are in progress",
         Shortage.Share => "the connection or application has used up its share",
         Shortage.Backlog => "the connection has too many unread responses",
+        Shortage.Bursts => "many connections have sent bursts of calls",
         Shortage.Heap => "the heap of the process is nearly full",
         _ => "the message is too large",
     };

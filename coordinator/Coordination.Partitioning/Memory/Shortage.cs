@@ -20,6 +20,9 @@ internal enum Shortage
     /// <summary>The caller's connection has too many unread responses.</summary>
     Backlog,
 
+    /// <summary>Many connections have had many calls at once, and still have their streams.</summary>
+    Bursts,
+
     /// <summary>The reservations leave room, but the measured heap does not.</summary>
     Heap,
 }

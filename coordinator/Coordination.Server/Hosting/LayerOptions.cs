@@ -119,6 +119,7 @@ internal static class LayerOptions
         {
             HasRoom = heap is null ? null : heap.TryAddReservation,
             TryAddEntry = heap is null ? null : heap.TryAddEntry,
+            TryAddStream = heap is null ? static (_, _) => HeapCheck.HadRoomAtLastCollection() : heap.TryAddStream,
         };
 
         long Measure(long reserved)

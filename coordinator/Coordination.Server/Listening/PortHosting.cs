@@ -55,8 +55,8 @@ internal static class PortHosting
                 kestrel.Listen(port.For(PortProtocol.Http2), static listen =>
                 {
                     listen.Protocols = HttpProtocols.Http2;
-                    listen.UseAuthorityFilter();
                     ClientPort.MarkConnections(listen);
+                    listen.UseAuthorityFilter();
                 });
             }
         });

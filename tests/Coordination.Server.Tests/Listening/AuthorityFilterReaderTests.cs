@@ -1,9 +1,11 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Coordination.Api.Admission;
 using Coordination.EmbeddedNodes.Http2;
 using Coordination.Server.Listening.Authority;
 using Coordination.Server.Tests.Listening.Frames;
 using CsCheck;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Server.Tests.Listening;
 
@@ -137,6 +139,34 @@ public sealed class AuthorityFilterReaderTests
         var cancelled = await pending;
         Assert.True(cancelled.IsCanceled);
         Assert.True(cancelled.Buffer.IsEmpty);
+    }
+
+    /// <summary>Kestrel takes 4 KiB at a time.</summary>
+    [Theory, InlineData(7), InlineData(4096), InlineData(int.MaxValue)]
+    public async Task A_burst_passes_whole_and_in_turns_even_if_the_client_has_ended(int takenMax)
+    {
+        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        using var streams = new ConnectionStreams(new(static _ => 8L << 20, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance));
+        var reader = new AuthorityFilterReader(pipe.Reader, streams);
+        var block = new HpackEncoder().Post("/" + new string('a', 100)).Block;
+        byte[] bytes = [.. Frame.Preface, .. Enumerable.Range(0, 1_000).SelectMany(i => Frame.Headers((2 * i) + 1, block).ToBytes())];
+        var turnBytes = Frame.Preface.Length + (100 * Frame.Headers(1, block).ToBytes().Length);
+        pipe.Writer.Write(bytes);
+        await pipe.Writer.CompleteAsync();
+
+        var received = new ArrayBufferWriter<byte>();
+        ReadResult read;
+        do
+        {
+            read = await reader.ReadAsync(TestContext.Current.CancellationToken);
+            Assert.InRange(read.Buffer.Length, 0, turnBytes);
+            var taken = read.Buffer.Slice(0, Math.Min(takenMax, read.Buffer.Length));
+            received.Write(taken.ToArray());
+            reader.AdvanceTo(taken.End);
+        }
+        while (!read.IsCompleted || received.WrittenCount < bytes.Length);
+
+        Assert.Equal(bytes, received.WrittenSpan.ToArray());
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Coordination.Api.Admission;
 using Microsoft.AspNetCore.Connections;
 
 namespace Coordination.Server.Listening.Authority;
@@ -14,11 +15,11 @@ namespace Coordination.Server.Listening.Authority;
 /// </remarks>
 internal static class AuthorityFilter
 {
-    /// <summary>Adds the filter before Kestrel's HTTP/2, and after TLS.</summary>
+    /// <summary>Adds the filter before Kestrel's HTTP/2, and after TLS and the connection's admission.</summary>
     public static void UseAuthorityFilter(this IConnectionBuilder builder) => builder.Use(next => async connection =>
     {
-        var transport = connection.Transport;
-        connection.Transport = new FilteredTransport(new AuthorityFilterReader(transport.Input), transport.Output);
+        var (transport, streams) = (connection.Transport, connection.Features.Get<ConnectionMemory>()?.Streams);
+        connection.Transport = new FilteredTransport(new AuthorityFilterReader(transport.Input, streams), transport.Output);
         try
         {
             await next(connection);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using Coordination.Api.Admission;
 
 namespace Coordination.Server.Listening.Authority;
 
@@ -8,9 +9,11 @@ namespace Coordination.Server.Listening.Authority;
 /// What Kestrel reads of an HTTP/2 connection: the bytes of the transport, in the transport's own buffers, up to where the
 /// <see cref="FrameFilter"/> lets them pass. Owned by the connection; one reader, one call at a time, as with every pipe.
 /// </summary>
-internal sealed class AuthorityFilterReader(PipeReader transport) : PipeReader
+/// <param name="transport">The bytes of the client.</param>
+/// <param name="streams">Limits the streams that Kestrel gets at a time; null for no limit.</param>
+internal sealed class AuthorityFilterReader(PipeReader transport, ConnectionStreams? streams = null) : PipeReader
 {
-    private readonly FrameFilter _frames = new();
+    private readonly FrameFilter _frames = new(streams);
     private ReadOnlySequence<byte> _buffer;
 
     /// <summary>Bytes at the front of the buffer that Kestrel may see.</summary>
@@ -21,6 +24,9 @@ internal sealed class AuthorityFilterReader(PipeReader transport) : PipeReader
 
     private bool _hasEnded;
 
+    /// <summary>Gets a value that indicates whether bytes wait for the next turn, and not for more bytes.</summary>
+    private bool IsPaused => streams is { IsTurnOver: true };
+
     /// <inheritdoc/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
@@ -28,6 +34,12 @@ internal sealed class AuthorityFilterReader(PipeReader transport) : PipeReader
         ReadResult result;
         do
         {
+            // Kestrel takes the bytes of one turn in several reads.
+            if (streams is { IsTurnOver: true } && _passed <= _examined)
+            {
+                await streams.WaitForTurnAsync();
+            }
+
             result = await transport.ReadAsync(cancellationToken);
         }
         while (!TryPass(ref result));
@@ -43,6 +55,11 @@ internal sealed class AuthorityFilterReader(PipeReader transport) : PipeReader
             if (TryPass(ref result))
             {
                 return true;
+            }
+
+            if (IsPaused)
+            {
+                break;
             }
         }
 
@@ -84,7 +101,7 @@ internal sealed class AuthorityFilterReader(PipeReader transport) : PipeReader
             _passed += _frames.Pass(_buffer.Slice(_passed));
         }
 
-        if (result.IsCompleted)
+        if (result.IsCompleted && !IsPaused)
         {
             // The retained bytes will never be complete. Kestrel handles them as the end of the connection.
             _hasEnded = true;
@@ -94,8 +111,8 @@ internal sealed class AuthorityFilterReader(PipeReader transport) : PipeReader
 
         if (_passed <= _examined && !result.IsCanceled)
         {
-            // All retained bytes are marked as examined, so the next read waits for more.
-            transport.AdvanceTo(_buffer.Start, _buffer.End);
+            // If all retained bytes are marked as examined, the next read waits for more.
+            transport.AdvanceTo(_buffer.Start, IsPaused ? _buffer.GetPosition(_passed) : _buffer.End);
             return false;
         }
 

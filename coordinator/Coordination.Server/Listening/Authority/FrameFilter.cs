@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coordination.Api.Admission;
 
 namespace Coordination.Server.Listening.Authority;
 
@@ -11,7 +12,8 @@ namespace Coordination.Server.Listening.Authority;
 /// before. After a frame that is invalid, the filter passes the rest of the connection unchanged. Kestrel rejects the same frames with the
 /// errors of the protocol.
 /// </remarks>
-internal sealed class FrameFilter
+/// <param name="streams">Can hold back a complete header block too; null for no limit.</param>
+internal sealed class FrameFilter(ConnectionStreams? streams = null)
 {
     /// <summary>
     /// The largest payload that Kestrel offers to take, its default and HTTP/2's; a longer HEADERS frame is an error there.
@@ -80,7 +82,7 @@ internal sealed class FrameFilter
             }
 
             var heldWithThisFrame = _heldFrames + FrameHeader.Size + header.Length;
-            if (rest.Length - start < heldWithThisFrame)
+            if (rest.Length - start < heldWithThisFrame || (header.EndsHeaders && streams?.TryBeginStream() == false))
             {
                 return cutOff + start;
             }
