@@ -14,9 +14,6 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>A member with more memory saves the cost of counting buffers and streams.</summary>
     private const long CountedCapacityMax = 4L << 30;
 
-    /// <summary>How long Kestrel keeps the stream of an unfinished request.</summary>
-    private static readonly TimeSpan UnfinishedTime = TimeSpan.FromSeconds(5);
-
     /// <summary>The time in which a client must react to the request to close.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
@@ -107,7 +104,8 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     public void OnUnfinishedRequest()
     {
         var previous = Interlocked.Exchange(ref _unfinishedAt, memory.Time.GetTimestamp());
-        if (!memory.CanKeepStream(Cost.SpareStreamBytes) && previous != 0 && memory.Time.GetElapsedTime(previous) < UnfinishedTime)
+        var hasSeveral = previous != 0 && memory.Time.GetElapsedTime(previous) < UnfinishedRequests.KeptTime;
+        if (!memory.CanKeepStream(Cost.SpareStreamBytes) && hasSeveral)
         {
             memory.Report(Shortage.Heap);
             connection.Abort(new ConnectionAbortedException("The member has no memory for the refused requests of this connection."));

@@ -39,6 +39,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
 
     private readonly ConcurrentDictionary<Reservation, CallMemory> _holders = new();
     private readonly SemaphoreSlim _turn = new(1);
+    private readonly UnfinishedRequests _unfinished = new(time);
     private readonly long[] _warnAt = new long[(int)Shortage.Heap + 1];
     private TaskCompletionSource? _returned;
     private long _capacity;
@@ -210,8 +211,8 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
         }
     }
 
-    /// <summary>Returns whether the heap has room for a stream that stays in memory after its call.</summary>
-    public bool CanKeepStream(long bytes) => TryAddStream?.Invoke(Levels, bytes) != false;
+    /// <summary>Counts the stream of an unfinished request. Returns false if there are many, and the heap is full.</summary>
+    public bool CanKeepStream(long bytes) => !_unfinished.Add() || TryAddStream?.Invoke(Levels, bytes) != false;
 
     /// <summary>
     /// Delays a large write while the heap has no room for its log entry. It does not refuse it, because only writes start the flush that

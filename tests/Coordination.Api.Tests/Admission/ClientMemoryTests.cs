@@ -26,6 +26,18 @@ public sealed class ClientMemoryTests
     public ClientMemoryTests() => _memory = new ClientMemory(static _ => 100 * Megabyte, Timeout, _time, NullLogger.Instance);
 
     [Fact]
+    public void A_full_heap_keeps_the_streams_of_a_thousand_unfinished_requests()
+    {
+        var memory = new ClientMemory(static _ => 0, Timeout, _time, NullLogger.Instance) { TryAddStream = static (_, _) => false };
+
+        Assert.Equal(1_000, Enumerable.Range(0, 2_000).Count(_ => memory.CanKeepStream(1)));
+        _time.Advance(UnfinishedRequests.KeptTime);
+        Assert.False(memory.CanKeepStream(1));
+        _time.Advance(UnfinishedRequests.KeptTime);
+        Assert.True(memory.CanKeepStream(1));
+    }
+
+    [Fact]
     public async Task A_large_read_waits_for_the_end_of_another_and_a_small_one_does_not()
     {
         using var first = Holding(50);
