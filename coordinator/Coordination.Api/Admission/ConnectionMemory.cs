@@ -40,7 +40,7 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>Serves a connection, or closes it if the member has no memory for it.</summary>
     public static async Task ServeAsync(ClientMemory memory, ConnectionContext connection, ConnectionDelegate next, bool isHttp2 = false)
     {
-        var bytes = ClientMemory.SecuredConnectionBytes / (isHttp2 || connection.Features.Get<ITlsConnectionFeature>() is not null ? 1 : 2);
+        var bytes = ClientMemory.SecuredConnectionBytes / (connection.Features.Get<ITlsConnectionFeature>() is null ? 2 : 1);
         var pool = connection.Features.Get<IMemoryPoolFeature>();
         using var buffers = pool is null || memory.Capacity > CountedCapacityMax ? null : new ConnectionBuffers(memory, pool.MemoryPool);
         using var streams = buffers is not null && isHttp2 ? new ConnectionStreams(memory) : null;

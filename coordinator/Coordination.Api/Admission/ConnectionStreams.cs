@@ -97,7 +97,7 @@ internal sealed class ConnectionStreams(ClientMemory memory) : IDisposable
         lock (_lock)
         {
             var isRefused = priority != Priority.Urgent && _calls >= _callsBeforePeriod + QuietCallsMax && Spare <= 1
-                && memory.SpareStreamBytes > BytesMax;
+                && memory.SpareStreamBytes > BytesMax && !memory.HasRoomForSpareStream(Cost.SpareStreamBytes);
             (_calls, _begun) = (_calls + 1, Math.Max(0, _begun - 1));
             Count();
             return !isRefused;

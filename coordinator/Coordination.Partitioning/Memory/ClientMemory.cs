@@ -21,7 +21,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     /// <summary>Less data is a part of the memory of its call, and is not counted.</summary>
     public const int LargeBytesMin = 16 << 10;
 
-    /// <summary>The memory of a connection with TLS or HTTP/2. Plain HTTP/1.1 takes half as much.</summary>
+    /// <summary>The memory of a connection with TLS, which is mostly outside of the heap. Without TLS, it is half as much.</summary>
     public const int SecuredConnectionBytes = 32 << 10;
 
     /// <summary>A call without progress for this time is aborted if others need its memory.</summary>
@@ -34,6 +34,12 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
 
     /// <summary>The part of the capacity that sessions can take before the limits of all other uses are calculated.</summary>
     private const int SessionsPercentMax = 70;
+
+    /// <summary>Below the heap's limit for reservations, so that spare streams do not displace them.</summary>
+    private const int SparePercentMax = 60;
+
+    /// <summary>Above that limit, so that refusals come before the end of a connection.</summary>
+    private const int UnfinishedPercentMax = 80;
 
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
 
@@ -60,8 +66,8 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     /// <summary>Gets the same check for a large log entry, which stays in memory after its call.</summary>
     public Func<MemoryLevels, long, bool>? TryAddEntry { get; init; }
 
-    /// <summary>Gets the same check for a stream that stays in memory after its call, without a reservation.</summary>
-    public Func<MemoryLevels, long, bool>? TryAddStream { get; init; }
+    /// <summary>Gets the same check for a stream that stays in memory after its call, up to a percentage of the heap.</summary>
+    public Func<MemoryLevels, long, int, bool>? TryAddStream { get; init; }
 
     public TimeProvider Time => time;
 
@@ -212,7 +218,10 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     }
 
     /// <summary>Counts the stream of an unfinished request. Returns false if there are many, and the heap is full.</summary>
-    public bool CanKeepStream(long bytes) => !_unfinished.Add() || TryAddStream?.Invoke(Levels, bytes) != false;
+    public bool CanKeepStream(long bytes) => !_unfinished.Add() || TryAddStream?.Invoke(Levels, bytes, UnfinishedPercentMax) != false;
+
+    /// <summary>Returns whether the heap is empty enough for a spare stream beyond their share.</summary>
+    public bool HasRoomForSpareStream(long bytes) => TryAddStream?.Invoke(Levels, bytes, SparePercentMax) == true;
 
     /// <summary>
     /// Delays a large write while the heap has no room for its log entry. It does not refuse it, because only writes start the flush that

@@ -24,9 +24,6 @@ internal sealed class HeapCheck(long heapBytes, Func<long> measure, Action colle
     /// <summary>Reservations of this part of the heap are a load.</summary>
     private const int LoadPart = 16;
 
-    /// <summary>Above the limit of all reservations, so that a refusal comes before the end of a connection.</summary>
-    private const int StreamsPercentMax = 80;
-
     private readonly Lock _lock = new();
     private long _collectAt;
     private long _collectAfterLoadAt;
@@ -49,14 +46,15 @@ internal sealed class HeapCheck(long heapBytes, Func<long> measure, Action colle
     /// <summary>Admits a log entry if the heap has room for it. Writes continue longer than large reads.</summary>
     public bool TryAddEntry(MemoryLevels levels, long bytes) => TryAdd(levels, bytes, heapBytes / 100 * 85);
 
-    /// <summary>Returns whether the heap has room for a stream after its call.</summary>
-    public bool TryAddStream(MemoryLevels levels, long bytes) => TryAdd(levels, bytes, heapBytes / 100 * StreamsPercentMax);
+    /// <summary>Returns whether a stream fits into a part of the heap. Many end early, so a collection must confirm the estimate.</summary>
+    public bool TryAddStream(MemoryLevels levels, long bytes, int percent) =>
+        TryAdd(levels, bytes, heapBytes / 100 * percent) || HadRoomAtLastCollection(percent);
 
     /// <summary>Returns the same for a large heap, which is not collected for this. The size can include old garbage.</summary>
-    public static bool HadRoomAtLastCollection()
+    public static bool HadRoomAtLastCollection(int percent)
     {
         var last = GC.GetGCMemoryInfo();
-        return last.HeapSizeBytes - last.FragmentedBytes <= last.TotalAvailableMemoryBytes / 100 * StreamsPercentMax;
+        return last.HeapSizeBytes - last.FragmentedBytes <= last.TotalAvailableMemoryBytes / 100 * percent;
     }
 
     private bool TryAdd(MemoryLevels levels, long bytes, long bytesMax)

@@ -119,7 +119,7 @@ internal static class LayerOptions
         {
             HasRoom = heap is null ? null : heap.TryAddReservation,
             TryAddEntry = heap is null ? null : heap.TryAddEntry,
-            TryAddStream = heap is null ? static (_, _) => HeapCheck.HadRoomAtLastCollection() : heap.TryAddStream,
+            TryAddStream = heap is null ? static (_, _, percent) => HeapCheck.HadRoomAtLastCollection(percent) : heap.TryAddStream,
         };
 
         long Measure(long reserved)

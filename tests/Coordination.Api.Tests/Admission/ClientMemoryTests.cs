@@ -28,7 +28,7 @@ public sealed class ClientMemoryTests
     [Fact]
     public void A_full_heap_keeps_the_streams_of_a_thousand_unfinished_requests()
     {
-        var memory = new ClientMemory(static _ => 0, Timeout, _time, NullLogger.Instance) { TryAddStream = static (_, _) => false };
+        var memory = new ClientMemory(static _ => 0, Timeout, _time, NullLogger.Instance) { TryAddStream = static (_, _, _) => false };
 
         Assert.Equal(1_000, Enumerable.Range(0, 2_000).Count(_ => memory.CanKeepStream(1)));
         _time.Advance(UnfinishedRequests.KeptTime);

@@ -62,12 +62,12 @@ public sealed class BurstTests : IAsyncDisposable
     [Fact]
     public async Task Ordinary_bursts_are_served_and_again_after_an_overload_whose_connections_stay_open()
     {
-        Assert.True(await IsServedAsync());
+        Assert.True(await IsServedAsync(connections: 100));
         await SendAsync(connections: 600, calls: 100, hasBody: true, together: 20);
 
-        await Eventually.Holds(IsServedAsync);
+        await Eventually.Holds(() => IsServedAsync(connections: 20));
 
-        async Task<bool> IsServedAsync() => (await SendAsync(connections: 20, calls: 100, hasBody: true))
+        async Task<bool> IsServedAsync(int connections) => (await SendAsync(connections, calls: 100, hasBody: true, together: 5))
             .All(static response => response.Body.Contains(Value, StringComparison.Ordinal));
     }
 
@@ -94,7 +94,9 @@ public sealed class BurstTests : IAsyncDisposable
         List<RawResponse> responses = [];
         foreach (var group in clients.Chunk(together))
         {
-            await Task.WhenAll(group.Select(client => client.SendAsync(burst)));
+            // If the member has closed a connection, its responses say so.
+            await Task.WhenAll(group.Select(client => client.SendAsync(burst))).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             responses.AddRange((await Task.WhenAll(group.Select(client => client.ReadResponsesAsync(complete))))
                 .SelectMany(static each => each.Values));
         }
