@@ -14,6 +14,12 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>A member with more memory saves the cost of counting buffers and streams.</summary>
     private const long CountedCapacityMax = 4L << 30;
 
+    /// <summary>All memory of an HTTP/2 connection, with its buffers and a stream.</summary>
+    private const int FullBytes = 48 << 10;
+
+    /// <summary>For each such part of the capacity, the heap's slack covers the rest of one connection. Others count in full.</summary>
+    private const int CapacityPerConnection = 64 << 10;
+
     /// <summary>The time in which a client must react to the request to close.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
@@ -40,7 +46,8 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>Serves a connection, or closes it if the member has no memory for it.</summary>
     public static async Task ServeAsync(ClientMemory memory, ConnectionContext connection, ConnectionDelegate next, bool isHttp2 = false)
     {
-        var bytes = ClientMemory.SecuredConnectionBytes / (connection.Features.Get<ITlsConnectionFeature>() is null ? 2 : 1);
+        var bytes = isHttp2 && memory.Connections.Count > memory.Capacity / CapacityPerConnection ? FullBytes
+            : ClientMemory.SecuredConnectionBytes / (connection.Features.Get<ITlsConnectionFeature>() is null ? 2 : 1);
         var pool = connection.Features.Get<IMemoryPoolFeature>();
         using var buffers = pool is null || memory.Capacity > CountedCapacityMax ? null : new ConnectionBuffers(memory, pool.MemoryPool);
         using var streams = buffers is not null && isHttp2 ? new ConnectionStreams(memory) : null;

@@ -25,6 +25,8 @@ internal sealed class ClientConnections(TimeProvider time)
     private readonly ConcurrentDictionary<IClientConnection, bool> _open = new();
     private long? _failedAt;
 
+    public int Count => _open.Count;
+
     public void Add(IClientConnection connection) => _open[connection] = true;
 
     public void Remove(IClientConnection connection) => _open.TryRemove(connection, out _);
