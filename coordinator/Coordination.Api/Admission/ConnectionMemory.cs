@@ -17,7 +17,7 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>All memory of an HTTP/2 connection, with its buffers and a stream.</summary>
     private const int FullBytes = 48 << 10;
 
-    /// <summary>For each such part of the capacity, the heap's slack covers the rest of one connection. Others count in full.</summary>
+    /// <summary>Connections count as less than they use, up to one per this much capacity. Further ones count in full.</summary>
     private const int CapacityPerConnection = 64 << 10;
 
     /// <summary>The time in which a client must react to the request to close.</summary>

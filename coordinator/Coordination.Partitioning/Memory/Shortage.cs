@@ -20,7 +20,7 @@ internal enum Shortage
     /// <summary>The caller's connection has too many unread responses.</summary>
     Backlog,
 
-    /// <summary>Many connections have had many calls at once, and still have their streams.</summary>
+    /// <summary>HTTP/2 streams from recent bursts of calls use the memory.</summary>
     Bursts,
 
     /// <summary>The reservations leave room, but the measured heap does not.</summary>
