@@ -13,7 +13,7 @@ all_programs=$({
 # These keep locks under load, relay data at a fixed rate, or start many processes within one time limit. So they get all cores.
 declare -A exclusive=(
     [Api]='*.WorstRequestTests' [Ctl]='*.FloodTests' [Examples]='*.ShopTests' [Site]='Coordination.*'
-    [Server]='*.SlowFollowerTests *.StalledFollowerTests *.SiteLoadTests *.BurstTests'
+    [Server]='*.SlowFollowerTests *.StalledFollowerTests *.SiteLoadTests *BurstTests'
 )
 
 require_root() {

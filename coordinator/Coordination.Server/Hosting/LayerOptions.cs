@@ -5,6 +5,7 @@ using Coordination.Replication.Hosting;
 using Coordination.Replication.Watching;
 using Coordination.Server.Identity;
 using Coordination.Server.Listening;
+using Coordination.Server.Listening.Turns;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Server.Hosting;
@@ -25,6 +26,9 @@ internal static class LayerOptions
     private const long SmallHeapBytesMax = 2L << 30;
 
     private const int HeapBytesPerStream = 64 << 10;
+
+    /// <summary>A connection with a turn can send its flow-control window of 1 MiB, but most of that is soon reserved or dropped.</summary>
+    private const int HeapBytesPerTurn = 2 << 20;
 
     private static long AvailableMemory => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
@@ -133,11 +137,13 @@ internal static class LayerOptions
     /// <summary>Returns the limits for the connections of clients.</summary>
     public static ClientLimits OfClients(NodeOptions options)
     {
-        var (limits, available) = (options.Clients with { MaxRequestBytes = options.MaxRequestBytes }, AvailableMemory);
+        var available = AvailableMemory;
+        var limits = options.Clients with { MaxRequestBytes = options.MaxRequestBytes, ReadTurnsMax = (int)(available / HeapBytesPerTurn) };
         return available > SmallHeapBytesMax ? limits : limits with
         {
             MaxConcurrentStreams = (uint)Math.Min(limits.MaxConcurrentStreams, available / HeapBytesPerStream),
             PooledBytesMax = new MemoryShares(available).Buffers,
+            ReadAheadBytes = TurnReader.FullReadBytesMin,
         };
     }
 }

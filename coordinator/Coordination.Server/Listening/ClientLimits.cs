@@ -26,6 +26,12 @@ internal sealed record ClientLimits
     /// <summary>Gets the size of the buffers that connections keep for reuse; null for Kestrel's own pool.</summary>
     public long? PooledBytesMax { get; init; }
 
+    /// <summary>Gets the bytes after which a socket is not read until Kestrel has taken them. It can exceed them by one buffer.</summary>
+    public int ReadAheadBytes { get; init; } = 64 << 10;
+
+    /// <summary>Gets the number of connections whose long bursts are read at the same time.</summary>
+    public int ReadTurnsMax { get; init; } = int.MaxValue;
+
     /// <summary>Largest gRPC message that is received, in bytes.</summary>
     public int ReceiveMessageBytesMax => MaxRequestBytes + EtcdServiceOptions.MessageOverheadBytes;
 }

@@ -7,6 +7,7 @@ using Coordination.Api.Calls;
 using Coordination.Partitioning.Memory;
 using Coordination.Server.Listening.Authority;
 using Coordination.Server.Listening.Ports;
+using Coordination.Server.Listening.Turns;
 using Coordination.Server.Tls;
 using Coordination.Transport;
 using Grpc.AspNetCore.Server;
@@ -41,6 +42,8 @@ internal static class PortHosting
             services.AddSingleton<IMemoryPoolFactory<byte>>(_ => new BoundedBufferPool(pooled));
         }
 
+        var turns = new ReadTurns(limits.ReadTurnsMax);
+        services.Configure<SocketTransportOptions>(sockets => sockets.MaxReadBufferSize = limits.ReadAheadBytes);
         services.Configure<GrpcServiceOptions>(grpc => KestrelLimits.Apply(limits, grpc));
         services.Configure<KestrelServerOptions>(kestrel =>
         {
@@ -52,10 +55,11 @@ internal static class PortHosting
                     listen.Protocols = HttpProtocols.Http1;
                     ClientPort.MarkConnections(listen);
                 });
-                kestrel.Listen(port.For(PortProtocol.Http2), static listen =>
+                kestrel.Listen(port.For(PortProtocol.Http2), listen =>
                 {
                     listen.Protocols = HttpProtocols.Http2;
                     ClientPort.MarkConnections(listen);
+                    listen.Use(next => connection => turns.ServeAsync(connection, next));
                     listen.UseAuthorityFilter();
                 });
             }

@@ -11,8 +11,10 @@ namespace Coordination.Server.Tls;
 /// </summary>
 internal sealed class PipeStream(IDuplexPipe transport) : Stream
 {
-    private readonly PipeReader _input = transport.Input;
     private readonly PipeWriter _output = transport.Output;
+
+    /// <summary>Gets or sets the encrypted bytes. Set it only between reads.</summary>
+    public PipeReader Input { get; set; } = transport.Input;
 
     /// <inheritdoc/>
     public override bool CanRead => true;
@@ -37,17 +39,17 @@ internal sealed class PipeStream(IDuplexPipe transport) : Stream
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var result = await _input.ReadAsync(cancellationToken);
+        var result = await Input.ReadAsync(cancellationToken);
         if (result.IsCanceled)
         {
-            _input.AdvanceTo(result.Buffer.Start);
+            Input.AdvanceTo(result.Buffer.Start);
             throw new OperationCanceledException();
         }
 
         var read = result.Buffer.Slice(0, Math.Min(result.Buffer.Length, buffer.Length));
         read.CopyTo(buffer.Span);
         var length = (int)read.Length;
-        _input.AdvanceTo(read.End);
+        Input.AdvanceTo(read.End);
         return length;
     }
 

@@ -37,8 +37,10 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
     public async Task<ConnectionContext> SecureAsync(
         ConnectionContext connection, bool servesHttp2, CancellationToken cancellationToken)
     {
+        var encrypted = new PipeStream(connection.Transport);
+        connection.Features.Set(encrypted);
         var stream = await SecureAsync(
-            new SslStream(new PipeStream(connection.Transport), leaveInnerStreamOpen: true), connection.Transport.Input,
+            new SslStream(encrypted, leaveInnerStreamOpen: true), connection.Transport.Input,
             connection.RemoteEndPoint, servesHttp2, cancellationToken);
         try
         {
