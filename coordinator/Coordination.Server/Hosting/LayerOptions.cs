@@ -5,6 +5,7 @@ using Coordination.Replication.Hosting;
 using Coordination.Replication.Watching;
 using Coordination.Server.Identity;
 using Coordination.Server.Listening;
+using Coordination.Server.Listening.Ports;
 using Coordination.Server.Listening.Turns;
 using Microsoft.Extensions.Logging;
 
@@ -29,6 +30,9 @@ internal static class LayerOptions
 
     /// <summary>A connection with a turn can send its flow-control window of 1 MiB, but most of that is soon reserved or dropped.</summary>
     private const int HeapBytesPerTurn = 2 << 20;
+
+    /// <summary>Connections take memory before their admission, up to a third of this during a TLS handshake.</summary>
+    private const int HeapBytesPerOpening = 192 << 10;
 
     private static long AvailableMemory => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
@@ -132,6 +136,13 @@ internal static class LayerOptions
             var hostBytes = host?.Measure(store.StateMemoryBytes + reserved) ?? 0;
             return Math.Max(new MemoryShares(available).Results, store.SpareMemoryBytes - hostBytes);
         }
+    }
+
+    /// <summary>Returns the limits for clients that are connecting.</summary>
+    public static SharedPortLimits OfClientPorts()
+    {
+        var limits = new SharedPortLimits();
+        return limits with { SilentConnectionsMax = (int)Math.Min(limits.SilentConnectionsMax, AvailableMemory / HeapBytesPerOpening) };
     }
 
     /// <summary>Returns the limits for the connections of clients.</summary>

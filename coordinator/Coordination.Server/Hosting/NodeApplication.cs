@@ -64,7 +64,7 @@ internal static class NodeApplication
 
     private static void AddPorts(IServiceCollection services, NodeOptions options, NodePorts ports)
     {
-        services.AddClientPorts(ports.Client, LayerOptions.OfClients(options));
+        services.AddClientPorts(ports.Client, LayerOptions.OfClients(options), LayerOptions.OfClientPorts());
         services.Configure<KestrelServerOptions>(kestrel =>
         {
             // HTTP/1.1 only. gRPC needs HTTP/2, so clients of the metrics cannot reach the store.
