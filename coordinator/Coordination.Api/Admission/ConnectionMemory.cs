@@ -14,12 +14,6 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>A member with more memory saves the cost of counting buffers and streams.</summary>
     private const long CountedCapacityMax = 4L << 30;
 
-    /// <summary>All memory of an HTTP/2 connection, with its buffers and a stream.</summary>
-    private const int FullBytes = 48 << 10;
-
-    /// <summary>Connections count as less than they use, up to one per this much capacity. Further ones count in full.</summary>
-    private const int CapacityPerConnection = 64 << 10;
-
     /// <summary>The time in which a client must react to the request to close.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
@@ -46,10 +40,10 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <summary>Serves a connection, or closes it if the member has no memory for it.</summary>
     public static async Task ServeAsync(ClientMemory memory, ConnectionContext connection, ConnectionDelegate next, bool isHttp2 = false)
     {
-        var bytes = isHttp2 && memory.Connections.Count > memory.Capacity / CapacityPerConnection ? FullBytes
-            : ClientMemory.SecuredConnectionBytes / (connection.Features.Get<ITlsConnectionFeature>() is null ? 2 : 1);
+        var bytes = ClientMemory.SecuredConnectionBytes / (connection.Features.Get<ITlsConnectionFeature>() is null ? 2 : 1);
         var pool = connection.Features.Get<IMemoryPoolFeature>();
-        using var buffers = pool is null || memory.Capacity > CountedCapacityMax ? null : new ConnectionBuffers(memory, pool.MemoryPool);
+        using var buffers = pool is null || memory.Capacity > CountedCapacityMax ? null
+            : new ConnectionBuffers(memory, pool.MemoryPool, connection.Features.Get<IConnectionSocketFeature>()?.Socket);
         using var streams = buffers is not null && isHttp2 ? new ConnectionStreams(memory) : null;
         var served = new ConnectionMemory(memory, connection, bytes) { Buffers = buffers, Streams = streams };
 
@@ -62,6 +56,12 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
 
         try
         {
+            if (isHttp2 && !memory.Http2Connections.TryAdd(served, memory.Capacity))
+            {
+                memory.Report(Shortage.Open);
+                return;
+            }
+
             memory.Connections.Add(served);
             connection.Features.Set(buffers ?? pool);
             connection.Features.Set(served);
@@ -75,6 +75,7 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
         }
         finally
         {
+            memory.Http2Connections.Remove(served);
             memory.Connections.Remove(served);
             served.ReturnOwnBytes();
         }
@@ -105,8 +106,8 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     public void EndSession() => memory.EndSession(Interlocked.Exchange(ref _sessionBytes, 0));
 
     /// <summary>
-    /// Called when a call has ended before its request, mostly by a refusal. Kestrel keeps its stream for the rest of the request, so more
-    /// refusals would only take more memory. If the heap is full, a connection with several such streams is aborted.
+    /// Called when a call has ended, but its client is still sending the request or does not read the response. Kestrel keeps its stream,
+    /// so more refusals would only take more memory. If the heap is full, a connection with several such streams is aborted.
     /// </summary>
     public void OnUnfinishedRequest()
     {
@@ -122,6 +123,8 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
     /// <inheritdoc/>
     public void Close()
     {
+        memory.Http2Connections.OnClosing(this);
+        memory.Connections.Remove(this);
         ReturnOwnBytes();
         _ = Task.Run(CloseAsync);
     }

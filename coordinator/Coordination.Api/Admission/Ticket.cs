@@ -50,6 +50,10 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
 
     private bool IsUnary => entrance < Entrance.Stream;
 
+    /// <summary>Gets the connections beside which this call must fit, or null. Lock calls are left out, since they can wait.</summary>
+    private Http2Connections? Http2 =>
+        IsUnary && Priority < Priority.High && _connection?.Streams is not null ? Memory.Http2Connections : null;
+
     /// <summary>Gets a value that indicates whether the client has neither ended nor canceled its HTTP/2 request.</summary>
     private bool IsRequestUnfinished =>
         features?.Get<IHttpRequestTrailersFeature>() is { Available: false } && !Aborted.IsCancellationRequested;
@@ -184,6 +188,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
             }
 
             Memory.Return(MemoryUse.Call, _bytes);
+            Http2?.AddCallBytes(-_bytes);
             _connection?.Add(-_bytes);
             _bytes = 0;
         }
@@ -192,7 +197,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
         if (Interlocked.Exchange(ref _streams, null) is { } streams)
         {
             streams.EndCall();
-            if (IsRequestUnfinished)
+            if (IsRequestUnfinished || _connection!.Buffers!.IsBlocked)
             {
                 _connection!.OnUnfinishedRequest();
             }
@@ -208,13 +213,15 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
 
     private bool TryAdd(MemoryUse use, int bytes)
     {
-        if (Memory.Take(new Claim(use, bytes, Priority, SparedBytes)) is not Shortage.None and var shortage)
+        var claim = new Claim(use, bytes, Priority, SparedBytes);
+        if ((Http2?.HasRoom(claim, Memory.Capacity) == false ? Shortage.Open : Memory.Take(claim)) is not Shortage.None and var shortage)
         {
             Report(shortage);
             return false;
         }
 
         _bytes += bytes;
+        Http2?.AddCallBytes(bytes);
         _connection?.Add(bytes);
         return true;
     }

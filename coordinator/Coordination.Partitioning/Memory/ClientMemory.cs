@@ -41,6 +41,9 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     /// <summary>Above that limit, so that refusals come before the end of a connection.</summary>
     private const int UnfinishedPercentMax = 80;
 
+    /// <summary>Ending the calls of a connection takes memory too, so it must begin earlier if they have the whole capacity.</summary>
+    private const int ExcessPercentMax = 72;
+
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<Reservation, CallMemory> _holders = new();
@@ -72,6 +75,8 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     public TimeProvider Time => time;
 
     public ClientConnections Connections { get; } = new(time);
+
+    public Http2Connections Http2Connections { get; } = new(time);
 
     public long UsedBytes => OpenAndSessionBytes + Volatile.Read(ref _dataBytes);
 
@@ -218,7 +223,12 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
     }
 
     /// <summary>Counts the stream of an unfinished request. Returns false if there are many, and the heap is full.</summary>
-    public bool CanKeepStream(long bytes) => !_unfinished.Add() || TryAddStream?.Invoke(Levels, bytes, UnfinishedPercentMax) != false;
+    public bool CanKeepStream(long bytes)
+    {
+        var count = _unfinished.Add();
+        var percent = UsedBytes + (count * bytes) > Capacity ? ExcessPercentMax : UnfinishedPercentMax;
+        return count <= UnfinishedRequests.HarmlessMax || TryAddStream?.Invoke(Levels, bytes, percent) != false;
+    }
 
     /// <summary>Returns whether the heap is empty enough for a spare stream beyond their share.</summary>
     public bool HasRoomForSpareStream(long bytes) => TryAddStream?.Invoke(Levels, bytes, SparePercentMax) == true;
@@ -341,6 +351,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
 
     [LoggerMessage(8402, LogLevel.Warning,
         "delaying or refusing clients for lack of memory: {Cause}. Of {Capacity} bytes, connections and watches take {OpenBytes}, and "
-        + "large messages {DataBytes}. Look for leaked watches and reads without a limit, or give the member more memory")]
+        + "large messages {DataBytes}. Look for leaked watches, reads without a limit and bursts of calls, "
+        + "or give the member more memory")]
     private static partial void LogShortage(ILogger logger, string cause, long capacity, long openBytes, long dataBytes);
 }
