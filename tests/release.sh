@@ -31,6 +31,13 @@ result_of() {
 
 has_passed() { [[ $(result_of "$1") == passed* ]]; }
 
+# Ends what is left of a stopped part. "timeout" waits only for the part's shell, and test programs can ignore its signal.
+end_group() {
+    local deadline=$((SECONDS + 30))
+    while kill -0 -- "-$1" 2> /dev/null && [ "$SECONDS" -lt "$deadline" ]; do sleep 0.2; done
+    kill -KILL -- "-$1" 2> /dev/null || true
+}
+
 # Runs a part once, after those that it needs.
 declare -A is_tried=()
 run_part() {
@@ -48,12 +55,12 @@ run_part() {
 
     # "timeout" gives the part a process group, and passes signals on to all of it.
     timeout --kill-after=30s 30m env --default-signal=INT,QUIT tests/release.sh --part "$1" &> "$state/$1.log" 9>&- &
-    trap "kill $!; wait; echo 'Stopped. Run the same command to resume.'; exit 130" INT TERM HUP
+    trap "kill $!; wait; end_group $!; echo 'Stopped. Run the same command to resume.'; exit 130" INT TERM HUP
     wait $! || status=$?
     trap - INT TERM HUP
 
     [ "$status" -eq 0 ] || verdict=failed
-    [ "$status" -ne 124 ] || verdict="timed out"
+    [ "$status" -ne 124 ] || { verdict="timed out" && end_group $!; }
     [ "$(hash_files)" = "$files" ] || { echo "error: Files changed while '$1' ran. Start the gate again." >&2 && exit 1; }
     if [ -s "$state/$1/output.txt" ]; then
         tests/summarize.sh "$status" "$state/$1/output.txt" >> "$state/$1.log" || verdict=${verdict/passed/failed}
