@@ -112,7 +112,7 @@ public sealed class ClientMemoryTests
     public void Unread_responses_stop_only_their_own_connection_and_end_with_it()
     {
         var pool = System.Buffers.MemoryPool<byte>.Shared;
-        using ConnectionBuffers stalled = new(_memory, pool), quiet = new(_memory, pool);
+        using ConnectionBuffers stalled = new(_memory, pool, null), quiet = new(_memory, pool, null);
         using var small = quiet.Rent(4096);
         stalled.Rent(16 << 20).Dispose();
         Assert.False(stalled.HasBacklog);
