@@ -26,9 +26,12 @@ public sealed class TurnReaderTests : IDisposable
     public async Task A_burst_waits_until_the_one_before_it_was_read_completely()
     {
         await _first.SendAsync(Full, waiting: LongBurst);
-        var second = _second.SendAsync(Full, waiting: LongBurst);
 
+        await _first.SendAsync(1, waiting: LongBurst);
         var next = _first.ReadAsync();
+        Assert.Equal(0, _turns.For(LongBurst).CurrentCount);
+
+        var second = _second.SendAsync(Full, waiting: LongBurst);
         await _first.WriteAsync(Full, waiting: 0);
         await next;
         Assert.False(second.IsCompleted);

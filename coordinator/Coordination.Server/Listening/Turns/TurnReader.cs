@@ -24,7 +24,7 @@ internal sealed class TurnReader(PipeReader transport, ReadTurns turns, Func<int
     private readonly Lock _lock = new();
     private volatile SemaphoreSlim? _turn;
     private int _heartbeats;
-    private long _readBytes;
+    private bool _hadFullRead;
     private bool _isDisposed;
 
     /// <inheritdoc/>
@@ -38,8 +38,10 @@ internal sealed class TurnReader(PipeReader transport, ReadTurns turns, Func<int
         }
 
         var result = await reading;
-        _readBytes = result.Buffer.Length;
-        if (_turn is null && _readBytes >= BurstBytesMin)
+
+        // The rest of a buffer is read again, and says nothing about the socket.
+        _hadFullRead = result.Buffer.Length >= FullReadBytesMin || (_hadFullRead && _turn is not null);
+        if (_turn is null && result.Buffer.Length >= BurstBytesMin)
         {
             await TakeTurnAsync(turns.For(CountWaiting()));
         }
@@ -81,7 +83,7 @@ internal sealed class TurnReader(PipeReader transport, ReadTurns turns, Func<int
         }
     }
 
-    private int CountWaiting() => _readBytes < FullReadBytesMin ? 0 : countWaiting();
+    private int CountWaiting() => _hadFullRead ? countWaiting() : 0;
 
     private async Task TakeTurnAsync(SemaphoreSlim turn)
     {
