@@ -58,7 +58,7 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
         {
             if (isHttp2 && !memory.Http2Connections.TryAdd(served, memory.Capacity))
             {
-                memory.Report(Shortage.Open);
+                memory.Report(Shortage.Connections);
                 return;
             }
 

@@ -214,7 +214,8 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
     private bool TryAdd(MemoryUse use, int bytes)
     {
         var claim = new Claim(use, bytes, Priority, SparedBytes);
-        if ((Http2?.HasRoom(claim, Memory.Capacity) == false ? Shortage.Open : Memory.Take(claim)) is not Shortage.None and var shortage)
+        var shortage = Http2?.HasRoom(claim, Memory.Capacity) == false ? Shortage.Connections : Memory.Take(claim);
+        if (shortage != Shortage.None)
         {
             Report(shortage);
             return false;

@@ -7,8 +7,8 @@ namespace Coordination.Partitioning.Memory;
 /// <param name="time">The clock.</param>
 internal sealed class Http2Connections(TimeProvider time)
 {
-    /// <summary>The heap that a busy connection takes, with a stream of renewals and a spare one.</summary>
-    public const int BytesEach = 60 << 10;
+    /// <summary>The heap that a connection takes between calls, with a stream of renewals, a spare one and a buffer.</summary>
+    public const int BytesEach = 48 << 10;
 
     /// <summary>This part can be added to the limit while idle connections are closing, so new clients need not wait for them.</summary>
     private const int ClosingPart = 8;

@@ -58,6 +58,7 @@ internal static class MemoryRefusals
         Shortage.Share => "the connection or application has used up its share",
         Shortage.Backlog => "the connection has too many unread responses",
         Shortage.Bursts => "many connections have sent bursts of calls",
+        Shortage.Connections => "too many HTTP/2 connections are open for this memory limit",
         Shortage.Heap => "the heap of the process is nearly full",
         _ => "the message is too large",
     };

@@ -44,7 +44,7 @@ public sealed class BurstTests : IAsyncDisposable
     [InlineData(40, 2_000, 1)]
     [InlineData(600, 100, 600)]
     [InlineData(600, 100, 20)]
-    [InlineData(1_400, 15, 1_400)]
+    [InlineData(1_800, 15, 1_800)]
     public async Task Each_call_gets_its_result_or_a_refusal(int connections, int calls, int together) =>
         Assert.All(await SendAsync(connections, calls, hasBody: true, together), static response => Assert.True(response.IsOk));
 
@@ -94,7 +94,7 @@ public sealed class BurstTests : IAsyncDisposable
     [Theory]
     [InlineData(256, 40, 2_000)]
     [InlineData(256, 600, 100)]
-    [InlineData(256, 1_400, 15)]
+    [InlineData(256, 1_800, 15)]
     [InlineData(768, 40, 8_000)]
     public async Task Connections_are_closed_before_their_unfinished_requests_fill_the_heap(int mebibytes, int connections, int calls)
     {
