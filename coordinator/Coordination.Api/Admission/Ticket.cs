@@ -50,7 +50,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
 
     private bool IsUnary => entrance < Entrance.Stream;
 
-    /// <summary>Gets the connections beside which this call must fit, or null. Lock calls are left out, since they can wait.</summary>
+    /// <summary>Gets the HTTP/2 memory limit for this call, or null. Lock calls are exempt, because they can wait a long time.</summary>
     private Http2Connections? Http2 =>
         IsUnary && Priority < Priority.High && _connection?.Streams is not null ? Memory.Http2Connections : null;
 

@@ -22,7 +22,7 @@ internal sealed class Http2Connections(TimeProvider time)
     private long _connectionBytes;
     private long _callBytes;
 
-    /// <summary>Adds a connection, and closes idle ones if necessary. Returns false if there is no place for it.</summary>
+    /// <summary>Adds a connection, and closes idle ones if necessary. Returns false if the limit is reached.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="capacity">The memory for all clients.</param>
     public bool TryAdd(IClientConnection connection, long capacity)
@@ -55,7 +55,7 @@ internal sealed class Http2Connections(TimeProvider time)
         }
     }
 
-    /// <summary>Returns whether the claim of a call fits beside the connections.</summary>
+    /// <summary>Returns whether the open connections leave enough memory for a call.</summary>
     public bool HasRoom(in Claim claim, long capacity) =>
         Volatile.Read(ref _callBytes) + claim.Bytes + claim.SparedBytes
         <= Math.Max(capacity / CallsPart, capacity - Volatile.Read(ref _connectionBytes));

@@ -23,7 +23,7 @@ internal enum Shortage
     /// <summary>HTTP/2 streams from recent bursts of calls use the memory.</summary>
     Bursts,
 
-    /// <summary>No further HTTP/2 connection fits, or no further call beside them.</summary>
+    /// <summary>HTTP/2 connections use the memory that a new connection or call needs.</summary>
     Connections,
 
     /// <summary>The reservations leave room, but the measured heap does not.</summary>

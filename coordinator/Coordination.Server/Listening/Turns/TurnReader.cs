@@ -5,7 +5,7 @@ namespace Coordination.Server.Listening.Turns;
 
 /// <summary>
 /// The input of one connection. A burst needs a turn, and keeps it until all its bytes were read. A single small request or renewal
-/// never waits, unless it is behind a burst of its own connection. For one reader; the heartbeat is on another thread.
+/// waits only for earlier data on the same connection. Supports one reader. The heartbeat can run on another thread.
 /// </summary>
 /// <param name="transport">The bytes of the socket.</param>
 /// <param name="turns">The turns of the member.</param>
